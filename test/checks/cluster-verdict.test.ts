@@ -68,11 +68,11 @@ describe('the advice on upgrading from 3.5 to 3.6', () => {
   };
 
   it.each([
-    ['3.5.25', /all members need 3\.5\.26/],
-    ['3.5.26', /^[^\n]*\n$/],
-    ['3.5.9', /all members need 3\.5\.26/],
-    ['3.6.4', /^[^\n]*\n$/],
-  ])('asks for 3.5.26 first only if the cluster is older: %s', (version, says) => {
+    ['tells a 3.5.25 cluster to upgrade to 3.5.26 first', '3.5.25', /all members need 3\.5\.26/],
+    ['is not printed for a 3.5.26 cluster', '3.5.26', /^[^\n]*\n$/],
+    ['tells a 3.5.9 cluster to upgrade to 3.5.26 first', '3.5.9', /all members need 3\.5\.26/],
+    ['is not printed for a 3.6.4 cluster', '3.6.4', /^[^\n]*\n$/],
+  ])('%s', (_, version, says) => {
     expect(renderAnswer(judgeCluster(of(version)), { width: 100, all: false })).toMatch(says);
   });
 
@@ -86,7 +86,7 @@ describe('the advice on upgrading from 3.5 to 3.6', () => {
 
 describe('the diagnosis of a cluster', () => {
   it.each([...clusterCases, ...quorumCases, ...clientCases])(
-    'has the expected findings when $what',
+    'for the scenario $what warns or fails in exactly these checks: $says',
     ({ says, evidence }) => {
       expect(troubles(evidence)).toEqual(says);
       const { causes, exitCode } = judgeCluster(evidence);
@@ -95,9 +95,12 @@ describe('the diagnosis of a cluster', () => {
     },
   );
 
-  it.each(clientCases)('states the facts of the first cause when $what', ({ evidence, facts = /^$/ }) => {
-    expect(judgeCluster(evidence).causes[0]?.words ?? '').toMatch(facts);
-  });
+  it.each(clientCases)(
+    'for the scenario $what describes the first cause with the expected details, or reports no cause',
+    ({ evidence, facts = /^$/ }) => {
+      expect(judgeCluster(evidence).causes[0]?.words ?? '').toMatch(facts);
+    },
+  );
 
   it.each([
     ['c is down', 'members', ['c']],
@@ -111,10 +114,13 @@ describe('the diagnosis of a cluster', () => {
     ["a follower's disk is slow", 'wal-fsync-latency', ['infra3']],
     ['a member stands still behind the others', 'member-behind', ['infra3']],
     ['clients log in for every second request', 'logins', []],
-  ])('when %s, reports the cause %s on the members %j', (name, id, members) => {
-    const { evidence } = [...clusterCases, ...quorumCases, ...clientCases].find(({ what }) => what === name)!;
-    expect(judgeCluster(evidence).causes[0]).toMatchObject({ id, members });
-  });
+  ])(
+    'for the scenario "%s" names the check "%s" as the first cause, with the affected members %j',
+    (name, id, members) => {
+      const { evidence } = [...clusterCases, ...quorumCases, ...clientCases].find(({ what }) => what === name)!;
+      expect(judgeCluster(evidence).causes[0]).toMatchObject({ id, members });
+    },
+  );
 
   it('is tested with at least one failing case for every check', () => {
     const failed = new Set([...clusterCases, ...quorumCases, ...clientCases].flatMap(({ says }) => Object.keys(says)));

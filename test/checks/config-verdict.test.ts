@@ -7,11 +7,14 @@ import { brokenDeployments } from './config/deployment-cases.ts';
 import { configCases, verdictOn } from './config-cases.ts';
 
 describe('bench check --config', () => {
-  it.each(configCases)('reports the expected findings for $what', async ({ text, says }) => {
-    const { findings } = await verdictOn(text);
-    const troubles = findings.filter(({ status }) => status !== 'pass' && status !== 'skip');
-    expect(Object.fromEntries(troubles.map(({ id, status }) => [id, status]))).toEqual(says);
-  });
+  it.each(configCases)(
+    'for the sample configuration $what warns or fails in exactly these checks: $says',
+    async ({ text, says }) => {
+      const { findings } = await verdictOn(text);
+      const troubles = findings.filter(({ status }) => status !== 'pass' && status !== 'skip');
+      expect(Object.fromEntries(troubles.map(({ id, status }) => [id, status]))).toEqual(says);
+    },
+  );
 
   it('is tested with at least one failing case for every check', () => {
     const failed = new Set([
@@ -71,16 +74,28 @@ spec:
     (await verdictOn(text, path)).findings.find((each) => each.id === id)!;
 
   it.each([
-    ['compose.yml', compose("volumes: ['/mnt/a:/wal/']")],
-    ['compose.yml', compose('volumes: [{ type: volume, target: /wal }]')],
-    ['compose.yml', compose("tmpfs: '/wal:size=1g'")],
-    ['compose.yml', compose("volumes: ['w:/data/member/wal']", '--data-dir /data')],
-    ['run.sh', `docker run -v /mnt/a:/wal ${image} etcd ${flags}`],
-    ['run.sh', `docker run --mount type=tmpfs,dst=/wal -e ETCD_WAL_DIR=/wal/ ${image} etcd`],
-    ['etcd.container', `[Container]\nImage=${image}\nExec=etcd ${flags}\nMount=type=bind,src=/mnt/a,dst=/wal\n`],
-    ['pod.yaml', pod('hostPath: { path: /mnt/a }')],
-    ['pod.yaml', pod('emptyDir: {}')],
-  ])('fails if the WAL directory is a mount point: %s %j', async (path, text) => {
+    ['a Compose bind mount', 'compose.yml', compose("volumes: ['/mnt/a:/wal/']")],
+    ['a Compose volume in the long syntax', 'compose.yml', compose('volumes: [{ type: volume, target: /wal }]')],
+    ['a Compose tmpfs', 'compose.yml', compose("tmpfs: '/wal:size=1g'")],
+    [
+      'a Compose volume at the default path member/wal',
+      'compose.yml',
+      compose("volumes: ['w:/data/member/wal']", '--data-dir /data'),
+    ],
+    ['docker run -v', 'run.sh', `docker run -v /mnt/a:/wal ${image} etcd ${flags}`],
+    [
+      'docker run --mount, with the path in ETCD_WAL_DIR',
+      'run.sh',
+      `docker run --mount type=tmpfs,dst=/wal -e ETCD_WAL_DIR=/wal/ ${image} etcd`,
+    ],
+    [
+      'a bind mount in a Podman quadlet',
+      'etcd.container',
+      `[Container]\nImage=${image}\nExec=etcd ${flags}\nMount=type=bind,src=/mnt/a,dst=/wal\n`,
+    ],
+    ['a hostPath volume of a pod', 'pod.yaml', pod('hostPath: { path: /mnt/a }')],
+    ['an emptyDir volume of a pod', 'pod.yaml', pod('emptyDir: {}')],
+  ])('fails if the WAL directory is itself the mount point of %s', async (_, path, text) => {
     expect(await findingOf('start', path, text)).toMatchObject({ status: 'fail', trouble: 'wal-mount' });
   });
 
@@ -100,15 +115,26 @@ spec:
     [image, 'fail'],
     ['quay.io/coreos/etcd:v2.3.8', 'pass'],
     ['example.com/own/etcd:v3.6.4', 'pass'],
-  ])('rates running the image %s with flags but no binary as %s', async (name, status) => {
-    expect(await findingOf('start', 'run.sh', `docker run ${name} --name a`)).toMatchObject({ status });
-  });
+  ])(
+    'gives "docker run %s --name a", which has flags but names no binary, the startup status "%s"',
+    async (name, status) => {
+      expect(await findingOf('start', 'run.sh', `docker run ${name} --name a`)).toMatchObject({ status });
+    },
+  );
 
   it.each([
-    ['', 'fail'],
-    ['envFrom: [{ configMapRef: { name: more } }]', 'skip'],
-    ['volumeMounts: [{ name: c, mountPath: /opt/bitnami/etcd/conf }]', 'skip'],
-  ])('rates three Bitnami replicas without a member list, and with %j, as %s', async (more, status) => {
+    ['fails for three Bitnami replicas without a member list', '', 'fail'],
+    [
+      'skips the member list of three Bitnami replicas if envFrom may provide it',
+      'envFrom: [{ configMapRef: { name: more } }]',
+      'skip',
+    ],
+    [
+      'skips the member list of three Bitnami replicas if a mounted configuration may provide it',
+      'volumeMounts: [{ name: c, mountPath: /opt/bitnami/etcd/conf }]',
+      'skip',
+    ],
+  ])('%s', async (_, more, status) => {
     const text = `kind: StatefulSet\nspec: { replicas: 3, template: { spec: { containers: [{ image: bitnami/etcd, ${more} }] } } }`;
     expect(await findingOf('initial-cluster', 'set.yaml', text)).toMatchObject({ status });
   });

@@ -31,27 +31,35 @@ function withRuns(result: RunResult, order: readonly number[]): RunResult {
   };
 }
 
-describe.each(readdirSync(folder).map((file) => file.replace('.json.gz', '')))('the recorded fault %s', (name) => {
-  const { says, result } = recorded(name);
+describe.each(readdirSync(folder).map((file) => file.replace('.json.gz', '')))(
+  'in the recorded benchmark run with the injected fault "%s"',
+  (name) => {
+    const { says, result } = recorded(name);
 
-  it('is named in the headline, and no other host is called weak', () => {
-    const { meaning, placement } = judgeRun(result);
-    expect(meaning).toContain(says);
-    expect(placement!.weak.map(({ host }) => host)).toEqual(says.match(/h\d/g) ?? []);
-  });
+    it('the headline names the fault, and only the affected host, if any, is called weak', () => {
+      const { meaning, placement } = judgeRun(result);
+      expect(meaning).toContain(says);
+      expect(placement!.weak.map(({ host }) => host)).toEqual(says.match(/h\d/g) ?? []);
+    });
 
-  it('needs no further control run', () => expect(nextControl(failedLoad(result)!)).toBeNull());
+    it('the cause is settled, so no further control run (a rerun without one suspected cause) is planned', () =>
+      expect(nextControl(failedLoad(result)!)).toBeNull());
 
-  it('has the same exit code without its control runs', () => {
-    expect(judgeRun({ ...result, controls: undefined }).exitCode).toBe(judgeRun(result).exitCode);
-  });
-});
+    it('the exit code does not depend on the control runs (reruns without one suspected cause)', () => {
+      expect(judgeRun({ ...result, controls: undefined }).exitCode).toBe(judgeRun(result).exitCode);
+    });
+  },
+);
 
 it.each([
-  ['slow-disk', { kind: 'no-disk', member: 1 }],
-  ['slow-disks', { kind: 'no-disk' }],
-  ['loss', { kind: 'without', member: 0 }],
-])('the first control run for %s is %j', (name, control) => {
+  [
+    'takes the disk of one member out of the test if only that disk is slow',
+    'slow-disk',
+    { kind: 'no-disk', member: 1 },
+  ],
+  ['takes all disks out of the test if all are slow', 'slow-disks', { kind: 'no-disk' }],
+  ['leaves out the member whose link loses packets', 'loss', { kind: 'without', member: 0 }],
+])('to confirm the cause of a failed load, the first control run %s', (_, name, control) => {
   expect(nextControl(failedLoad(withRuns(recorded(name).result, [0]))!)).toEqual(control);
 });
 
@@ -83,10 +91,14 @@ it('more bandwidth is not advised if the control run without the suspected host 
 });
 
 it.each([
-  [{ bytesPerSec: 0 }, 'Check the MTU'],
-  [{ bytesPerSec: 0, roundTripMs: 0 }, 'firewalls'],
-  [{ roundTripMs: 6 }, 'tcp_rmem'],
-])('the remedy for a slow link with %j names another fix than more bandwidth', (change, advice) => {
+  ['checking the MTU, if small packets arrive and bulk transfers do not', { bytesPerSec: 0 }, 'Check the MTU'],
+  [
+    'checking firewalls, if neither throughput nor a round trip could be measured',
+    { bytesPerSec: 0, roundTripMs: 0 },
+    'firewalls',
+  ],
+  ['tuning tcp_rmem, if the round trip takes 6 ms', { roundTripMs: 6 }, 'tcp_rmem'],
+])('the remedy for a slow link is not more bandwidth, but %s', (_, change, advice) => {
   const { result } = recorded('narrow-link');
   const { runs, probes } = result.controls!;
   const slowest = Math.min(...probes!.links.map((link) => link.bytesPerSec));

@@ -68,15 +68,45 @@ function onMachines(...machines: readonly number[]) {
 }
 
 it.each([
-  [{}, { java: 0.3 }, 'server 1 core, generator 0.4 cores, java 0.3 cores, everything else 0.28 cores'],
-  [{}, { java: 0.9 }, 'server 1 core, generator 0.4 cores, java 0.58 cores'],
-  [{ kind: 'endpoints' }, { etcd: 0.9 }, 'generator 0.4 cores, etcd 0.9 cores, everything else 0.68 cores'],
-  [{ kind: 'endpoints', sharesHost: false }, {}, 'generator 0.4 cores, everything else 1.58 cores'],
-  [onMachines(0, 0), { etcd: 1 }, 'generator 0.4 cores, etcd 1 core, everything else 0.58 cores'],
-  [onMachines(0, 1), {}, 'generator 0.4 cores, everything else 1.58 cores'],
+  [
+    'another process uses part of the remaining CPU',
+    {},
+    { java: 0.3 },
+    'server 1 core, generator 0.4 cores, java 0.3 cores, everything else 0.28 cores',
+  ],
+  [
+    'another process reports more CPU than remains',
+    {},
+    { java: 0.9 },
+    'server 1 core, generator 0.4 cores, java 0.58 cores',
+  ],
+  [
+    'an existing etcd cluster runs on the same host',
+    { kind: 'endpoints' },
+    { etcd: 0.9 },
+    'generator 0.4 cores, etcd 0.9 cores, everything else 0.68 cores',
+  ],
+  [
+    'an existing etcd cluster runs on other hosts',
+    { kind: 'endpoints', sharesHost: false },
+    {},
+    'generator 0.4 cores, everything else 1.58 cores',
+  ],
+  [
+    'both members that were started over SSH share the host of the load generator',
+    onMachines(0, 0),
+    { etcd: 1 },
+    'generator 0.4 cores, etcd 1 core, everything else 0.58 cores',
+  ],
+  [
+    'only one of two members that were started over SSH shares the host of the load generator',
+    onMachines(0, 1),
+    {},
+    'generator 0.4 cores, everything else 1.58 cores',
+  ],
 ] as const)(
-  'the CPU usage of the server, the generator and other processes adds up to the total (case %#)',
-  (changes, others, usage) => {
+  'the CPU usage of a saturated host is split into parts that add up to the total when %s',
+  (_, changes, others, usage) => {
     const result = busyThenLight([member(0.5), member(0.5)]);
     const programs = Object.entries<number>(others).map(([name, cpuCores]) => ({ name, cpuCores }));
     const rounds = result.rounds.map((round) => ({ ...round, host: { ...round.host, programs } }));

@@ -37,22 +37,22 @@ const nameOf = ({ signal, members }: Abnormal): string => [signal, ...members].j
 
 it.each<{ what: string; all: Observation[]; is: string[] }>([
   {
-    what: 'a chain of causes has one root',
+    what: 'CPU starvation is the single root of the slow disk and the elections that follow from it',
     all: [seen('slow-disk', 'a', { roles: ['leader'] }), seen('cpu', 'a'), seen('elections')],
     is: ['cpu@a > slow-disk@a elections'],
   },
   {
-    what: 'a cause on another member explains nothing',
+    what: 'CPU starvation on one member does not explain a slow disk on another',
     all: [seen('cpu', 'a'), seen('slow-disk', 'b')],
     is: ['cpu@a', 'slow-disk@b'],
   },
   {
-    what: "a follower's disk causes no election, and a cause precedes a symptom",
+    what: 'a slow disk on a follower does not explain elections, and is listed before them',
     all: [seen('elections'), seen('slow-disk', 'b')],
     is: ['slow-disk@b', 'elections'],
   },
   {
-    what: 'a cause does not begin after its effect',
+    what: 'a problem does not explain one that began earlier',
     all: [seen('cpu', 'a', during(60, 90)), seen('slow-disk', 'a', during(0, 70))],
     is: ['cpu@a', 'slow-disk@a'],
   },
@@ -62,7 +62,7 @@ it.each<{ what: string; all: Observation[]; is: string[] }>([
     is: ['slow-disk@a', 'cpu@a'],
   },
   {
-    what: 'the first observation of a cycle is its root',
+    what: 'of two problems that can cause each other, the one observed first is the root',
     all: [seen('standstill', 'a'), seen('cut-off', 'a')],
     is: ['standstill@a > cut-off@a'],
   },
@@ -85,12 +85,12 @@ it.each<{ what: string; all: Observation[]; is: string[] }>([
     is: ['cpu@a', 'quota@a > elections'],
   },
   {
-    what: 'a normal measurement refutes a log only on the same member',
+    what: 'a normal measurement refutes a logged problem only on the same member',
     all: [seen('cpu', 'a', during(0, 9, true)), seen('cpu', 'b', during(0, 9, true)), normal('cpu', 'a')],
     is: ['cpu@b'],
   },
   {
-    what: 'a log that repeats a measurement is no second cause',
+    what: 'a problem that is both logged and measured counts as one cause',
     all: [seen('cpu', 'a', { signal: 'log', ...during(0, 9, true) }), seen('cpu', 'a')],
     is: ['cpu@a > log@a'],
   },
@@ -99,7 +99,7 @@ it.each<{ what: string; all: Observation[]; is: string[] }>([
     all: [seen('quota', 'a', { effect: 'no-writes', ...during(0, 9) }), seen('killed', 'b', { effect: 'thin-margin' })],
     is: ['killed@b', 'quota@a'],
   },
-])('diagnose groups effects under their root causes: $what', ({ all, is }) => {
+])('when the diagnosis groups problems by root cause, $what', ({ all, is }) => {
   const names = diagnose<Abnormal>(all, graph).map(({ root, effects }) =>
     effects.length === 0 ? nameOf(root) : `${nameOf(root)} > ${effects.map(nameOf).join(' ')}`,
   );
@@ -107,13 +107,19 @@ it.each<{ what: string; all: Observation[]; is: string[] }>([
 });
 
 it.each([
-  { normals: [], confidence: 'unknown', suspects: ['cpu', 'slow-disk'] },
-  { normals: ['cpu'], confidence: 'likely', suspects: ['slow-disk'] },
-  { normals: ['cpu', 'slow-disk'], confidence: 'unknown', suspects: [] },
-  { normals: ['cpu'], isCumulative: true, confidence: 'unknown', suspects: ['cpu', 'slow-disk'] },
+  { what: 'unknown if neither was measured', normals: [], confidence: 'unknown', suspects: ['cpu', 'slow-disk'] },
+  { what: 'likely the disk if the CPU is normal', normals: ['cpu'], confidence: 'likely', suspects: ['slow-disk'] },
+  { what: 'unknown if both are normal', normals: ['cpu', 'slow-disk'], confidence: 'unknown', suspects: [] },
+  {
+    what: 'unknown if the CPU is normal now, but the elections were counted since startup',
+    normals: ['cpu'],
+    isCumulative: true,
+    confidence: 'unknown',
+    suspects: ['cpu', 'slow-disk'],
+  },
 ])(
-  'the cause of a symptom, when the signals $normals are normal, has the confidence $confidence',
-  ({ normals, isCumulative = false, ...expected }) => {
+  'the cause of elections, which CPU or disk could explain, is $what',
+  ({ what: _, normals, isCumulative = false, ...expected }) => {
     const all = [seen('elections', undefined, { isCumulative }), ...normals.map((signal) => normal(signal, 'a'))];
     const [diagnosis] = diagnose<Abnormal>(all, graph);
     expect(diagnosis).toMatchObject(expected);

@@ -11,7 +11,7 @@ import { healthy, newMetrics, withAll } from './cluster-cases.ts';
 
 const listen = '--listen-peer-urls=https://10.0.0.1:2380';
 
-describe('the flags of a command line', () => {
+describe("the tuning flags on a member's command line", () => {
   it('are kept in the evidence only if they tune etcd, so that no secret is kept', () => {
     const secrets = ['--discovery-password=hunter2', '--initial-cluster-token', 'hunter2', '--key-file=/hunter2'];
     const tuning = ['--heartbeat-interval', '250', '-pre-vote', '--auth-token=jwt,priv-key=/hunter2'];
@@ -23,7 +23,7 @@ describe('the flags of a command line', () => {
   });
 
   it.each([[['etcd']], [['etcd', listen, '--config-file=/etc/etcd.yml']], [['k3s', 'server', '--debug']]])(
-    'are unknown for %j',
+    'count as unknown for %j, because etcd may get its settings from elsewhere',
     (words) => expect(tuningFlags(words)).toBeNull(),
   );
 });
@@ -45,10 +45,12 @@ describe('flags that differ between members', () => {
     });
   });
 
-  it.each([{ 'max-txn-ops': '128' }, { 'election-timeout': '2000' }, { 'log-level': 'debug' }, undefined])(
-    'are not a finding if the third member has %j',
-    (third) => expect(judgeCluster(withFlags(third)).verdict).toBe('PASS'),
-  );
+  it.each<[string, MemberFlags | undefined]>([
+    ['one member sets --max-txn-ops to its default', { 'max-txn-ops': '128' }],
+    ['one member has an election timeout of 2 s', { 'election-timeout': '2000' }],
+    ['one member has another log level', { 'log-level': 'debug' }],
+    ['the flags of one member are unknown', undefined],
+  ])('are not a finding if %s', (_, third) => expect(judgeCluster(withFlags(third)).verdict).toBe('PASS'));
 
   it.each([
     ['periodic', ['1', '1h', '60m'], 'PASS'],
@@ -82,17 +84,52 @@ it('an HTTP proxy that causes no problem is not a finding', () => {
 });
 
 it.each([
-  ['https://10.0.0.2:2380', 'HTTPS_PROXY=http://p', true],
-  ['https://10.0.0.2:2380', 'HTTP_PROXY=http://p', false],
-  ['http://10.0.0.2:2380', 'HTTP_PROXY= http_proxy=http://p no_proxy=localhost', true],
-  ['http://127.0.0.2:2380', 'HTTP_PROXY=http://p', false],
-  ['http://10.0.0.2:2380', 'HTTP_PROXY=http://p NO_PROXY=10.0.0.0/8', false],
-  ['http://10.0.0.2:2380', 'HTTP_PROXY=http://p NO_PROXY=10.0.0.*,10.0.0.0/99', true],
-  ['http://10.0.0.2:2380', 'HTTP_PROXY=http://p NO_PROXY=10.0.0.2:2379', true],
-  ['http://[fd00::2]:2380', 'HTTP_PROXY=http://p NO_PROXY=fd00::/8', false],
-  ['http://b.example.com:2380', 'HTTP_PROXY=http://p NO_PROXY=a,*.example.com', false],
-  ['http://b.example.com:2380', 'HTTP_PROXY=http://p NO_PROXY=ample.com', true],
-  ['http://b:2380', 'HTTP_PROXY=http://p NO_PROXY=*', false],
-])('a connection to %s with the environment %s goes through the proxy: %s', (url, variables, isProxied) => {
+  ['at an https URL uses HTTPS_PROXY', 'https://10.0.0.2:2380', 'HTTPS_PROXY=http://p', true],
+  ['at an https URL ignores HTTP_PROXY', 'https://10.0.0.2:2380', 'HTTP_PROXY=http://p', false],
+  [
+    'uses http_proxy if HTTP_PROXY is empty',
+    'http://10.0.0.2:2380',
+    'HTTP_PROXY= http_proxy=http://p no_proxy=localhost',
+    true,
+  ],
+  ['at a loopback address bypasses HTTP_PROXY', 'http://127.0.0.2:2380', 'HTTP_PROXY=http://p', false],
+  [
+    'bypasses HTTP_PROXY if a CIDR range in NO_PROXY matches',
+    'http://10.0.0.2:2380',
+    'HTTP_PROXY=http://p NO_PROXY=10.0.0.0/8',
+    false,
+  ],
+  [
+    'uses HTTP_PROXY if NO_PROXY has only an IP wildcard and an invalid CIDR range',
+    'http://10.0.0.2:2380',
+    'HTTP_PROXY=http://p NO_PROXY=10.0.0.*,10.0.0.0/99',
+    true,
+  ],
+  [
+    'uses HTTP_PROXY if NO_PROXY has the same address with another port',
+    'http://10.0.0.2:2380',
+    'HTTP_PROXY=http://p NO_PROXY=10.0.0.2:2379',
+    true,
+  ],
+  [
+    'bypasses HTTP_PROXY if an IPv6 range in NO_PROXY matches',
+    'http://[fd00::2]:2380',
+    'HTTP_PROXY=http://p NO_PROXY=fd00::/8',
+    false,
+  ],
+  [
+    'bypasses HTTP_PROXY if a domain wildcard in NO_PROXY matches',
+    'http://b.example.com:2380',
+    'HTTP_PROXY=http://p NO_PROXY=a,*.example.com',
+    false,
+  ],
+  [
+    'at b.example.com uses HTTP_PROXY despite NO_PROXY=ample.com',
+    'http://b.example.com:2380',
+    'HTTP_PROXY=http://p NO_PROXY=ample.com',
+    true,
+  ],
+  ['bypasses HTTP_PROXY if NO_PROXY is *', 'http://b:2380', 'HTTP_PROXY=http://p NO_PROXY=*', false],
+])('a connection from etcd to a peer %s', (_, url, variables, isProxied) => {
   expect(proxyFor([url], variables.replaceAll(' ', '\0')) !== null).toBe(isProxied);
 });

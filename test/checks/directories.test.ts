@@ -67,14 +67,17 @@ it('with only one of three data directories, the result warns that acknowledged 
 it.each([
   ['a second copy of one member', [directory('a'), directory('a')]],
   ['a learner', [directory('a', { voters: 'abcD' }), directory('d', { voters: 'abcD' })]],
-  ['a member that was removed', [directory('a', { ends: [101] }), directory('d', { voters: 'abcd' })]],
-  ['a damaged log', [directory('a'), directory('b', { lost: 'log' })]],
-  ['a change of members that is under way', ['a', 'b'].map((id) => directory(id, { votersAfter: 'abcd' }))],
-])('%s does not count towards a quorum of data directories', (_, directories) => {
-  const { first, why } = told(...directories);
-  expect(first).toMatch(/^WARNING a has the best data/);
-  expect(why).toContain('acknowledged writes may be missing');
-});
+  ['a removed member', [directory('a', { ends: [101] }), directory('d', { voters: 'abcd' })]],
+  ['a directory with a corrupt WAL', [directory('a'), directory('b', { lost: 'log' })]],
+  ['a membership change that is still in progress', ['a', 'b'].map((id) => directory(id, { votersAfter: 'abcd' }))],
+])(
+  'a comparison of data directories warns that acknowledged writes may be missing if their quorum depends on %s',
+  (_, directories) => {
+    const { first, why } = told(...directories);
+    expect(first).toMatch(/^WARNING a has the best data/);
+    expect(why).toContain('acknowledged writes may be missing');
+  },
+);
 
 it('the WAL of a member with a corrupt database still shows whether the best directory lacks writes', () => {
   expect(told(directory('a'), directory('b', { lost: 'database' })).why).toContain('no acknowledged write is missing');
@@ -107,12 +110,28 @@ it('for a member that is far behind, the length of the newest WAL is a lower bou
 });
 
 it.each([
-  ['different clusters', directory('b', { clusterId: 'c2' })],
-  ['diverged', directory('b', { ends: [85, 88], commit: 88, voters: 'b' })],
-  ['diverged', directory('b', { first: 1, ends: [9], commit: 9, applied: 9, revision: 1e9 })],
-  ['diverged', directory('b', { lost: 'log', applied: 9, revision: 1e9 })],
-  ['diverged', directory('b', { lost: 'log', applied: 500, revision: 20 })],
-])('no data directory is chosen if the directories conflict: %s', (words, other) => {
+  ['the directories have different cluster IDs', 'different clusters', directory('b', { clusterId: 'c2' })],
+  [
+    'one directory has diverged into a single-member cluster with a higher term',
+    'diverged',
+    directory('b', { ends: [85, 88], commit: 88, voters: 'b' }),
+  ],
+  [
+    'one directory has a far higher revision at a lower Raft index',
+    'diverged',
+    directory('b', { first: 1, ends: [9], commit: 9, applied: 9, revision: 1e9 }),
+  ],
+  [
+    'a directory with a corrupt WAL has a far higher revision at a lower applied index',
+    'diverged',
+    directory('b', { lost: 'log', applied: 9, revision: 1e9 }),
+  ],
+  [
+    'a directory with a corrupt WAL has a lower revision at a higher applied index',
+    'diverged',
+    directory('b', { lost: 'log', applied: 500, revision: 20 }),
+  ],
+])('no data directory is chosen for recovery if %s', (_, words, other) => {
   const { first, why } = told(directory('a', { first: 50 }), other);
   expect(first).toMatch(/^INCONCLUSIVE/);
   expect(why).toContain(words);

@@ -52,14 +52,22 @@ const { timeline } = run({}).rounds[0]!.phases.at(-1)!;
 const unavailable = { endpoint, code: 'Unavailable', count: 13 };
 
 it.each([
-  { message: 'etcdserver: leader changed', second: 30, of: 'the second event' },
+  {
+    message: 'etcdserver: leader changed',
+    second: 30,
+    of: 'errors at the moment the leader stops to that stop, not to an earlier compaction',
+  },
   {
     message: 'etcdserver: request timed out',
     second: 34,
-    of: 'the second event, for a request that timed out after it',
+    of: 'timeouts to the leader stop during which the requests waited, not to the event that followed',
   },
-  { message: 'etcdserver: leader changed', second: 12, of: 'the first event' },
-])('a failed request is attributed to the event after which it began to wait: $of', ({ message, second }) => {
+  {
+    message: 'etcdserver: leader changed',
+    second: 12,
+    of: 'errors just after a compaction to that compaction, not to a later leader stop',
+  },
+])('the verdict of a failure drill attributes $of', ({ message, second }) => {
   const [first, other] = [
     { ...harmless, fromMs: 10_000, toMs: 10_100 },
     { ...event, action: 'stop', fromMs: 30_000, toMs: 33_000, writesStoppedMs: 12, p50Ms: 4.1 } as const,
@@ -94,7 +102,7 @@ it('the verdict does not call an event harmless when the latency is unknown', ()
   expect(cause).not.toContain('caused no errors');
 });
 
-describe('the verdict of a drill first says', () => {
+describe('the verdict of a failure drill first says', () => {
   const cut: EventResult = { ...event, action: 'cut', fromMs: 5_000, toMs: 15_000 };
   const planned: PlannedEvent = { atMs: 5_000, action: 'cut', member: 'leader', durationMs: 10_000 };
   const other = 'http://127.0.0.1:2380';
@@ -111,19 +119,26 @@ describe('the verdict of a drill first says', () => {
 
   it.each([
     {
+      what: 'only one side of a partition accepted writes, if the isolated leader completed none',
       inside: 0,
       outside: 200,
       words:
         'only one side of the partition accepted writes: none on the isolated leader, 1,800 on the other members; writes stopped for up to 1.4 s; partitioning',
     },
     {
+      what: 'both sides of a partition accepted writes, if the isolated leader completed some too',
       inside: 3,
       outside: 200,
       words:
         'both sides of the partition accepted writes: 27 on the isolated leader, 1,800 on the other members; writes stopped',
     },
-    { inside: 0, outside: 0, words: 'neither side accepted writes while the leader was partitioned; writes stopped' },
-  ])('whether both sides of a partition accepted writes: $inside and $outside', ({ inside, outside, words }) => {
+    {
+      what: 'neither side of a partition accepted writes, if no member completed any',
+      inside: 0,
+      outside: 0,
+      words: 'neither side accepted writes while the leader was partitioned; writes stopped',
+    },
+  ])('that $what', ({ inside, outside, words }) => {
     const phase = { members: members(inside, outside) };
     expect(verdictOn({ ...drill, events: [cut] }, phase, [planned]).cause).toMatch(new RegExp(`^${words}`));
     const oneLink = { ...planned, to: 'follower' } as const;
@@ -131,14 +146,25 @@ describe('the verdict of a drill first says', () => {
   });
 
   it.each([
-    { maxMs: 40, errors: {}, words: 'clients are not affected: no request fails, and the slowest takes 40 ms; ' },
-    { maxMs: 1_200, errors: {}, words: 'clients see no errors, but wait for up to 1.2 s; ' },
     {
+      what: 'does not affect clients, if no request fails and the slowest takes 40 ms',
+      maxMs: 40,
+      errors: {},
+      words: 'clients are not affected: no request fails, and the slowest takes 40 ms; ',
+    },
+    {
+      what: 'makes clients wait, if no request fails and the slowest takes 1.2 s',
+      maxMs: 1_200,
+      errors: {},
+      words: 'clients see no errors, but wait for up to 1.2 s; ',
+    },
+    {
+      what: 'affects clients, if requests fail',
       maxMs: 5_000,
       errors: { Unavailable: 2 },
       words: 'clients are affected: requests fail, and the slowest request takes 5 s; ',
     },
-  ])('whether clients notice a rolling restart: $maxMs ms, $errors', ({ maxMs, errors, words }) => {
+  ])('that a rolling restart $what', ({ maxMs, errors, words }) => {
     const phase = { errors, latency: histogram(6_000, 2, maxMs) };
     const restart: PlannedEvent = { atMs: 5_000, action: 'stop', member: 'each', durationMs: 1_000 };
     expect(verdictOn({ ...drill, events: [harmless] }, phase, [restart]).cause).toMatch(new RegExp(`^${words}`));

@@ -20,7 +20,7 @@ import { quorumCases } from './quorum-cases.ts';
 const bundle = (name: string) =>
   judgeEvidence(readBundle(readFileSync(new URL(`../golden/bundles-5/${name}.tgz`, import.meta.url)), name));
 
-it('slow applies are found in a bundle that predates that check, with the causes that were ruled out', () => {
+it('slow applies are found in a diagnostic bundle that was saved before the slow-applies check existed, and the causes that were ruled out are listed', () => {
   const { exitCode, causes } = checkDocument(bundle('slow-applies'));
   expect(exitCode).toBe(0);
   expect(causes).toMatchObject([
@@ -52,14 +52,17 @@ it.each([
   },
   { what: 'alarms', evidence: { ...healthy, alarms: unseen('HTTP 404') }, names: /alarms/ },
   { what: 'hashes', evidence: withAll(() => ({ hash: unseen('HTTP 404') })), names: /data consistency/ },
-])('a cluster passes without $what, and the headline names what was not checked', ({ evidence, names }) => {
-  const answer = judgeCluster(evidence);
-  const { verdict, exitCode, meaning } = answer;
-  expect([verdict, exitCode]).toEqual(['PASS', 0]);
-  expect(meaning).toMatch(names);
-  expect(meaning).not.toContain('healthy');
-  expect(blockOf(answer, 'remarks')!.lines).toEqual([expect.stringContaining('HTTP 404')]);
-});
+])(
+  'if the check of a healthy cluster cannot read $what, the verdict is PASS, and the headline names what was not checked',
+  ({ evidence, names }) => {
+    const answer = judgeCluster(evidence);
+    const { verdict, exitCode, meaning } = answer;
+    expect([verdict, exitCode]).toEqual(['PASS', 0]);
+    expect(meaning).toMatch(names);
+    expect(meaning).not.toContain('healthy');
+    expect(blockOf(answer, 'remarks')!.lines).toEqual([expect.stringContaining('HTTP 404')]);
+  },
+);
 
 it('a disk that was slow only in the past is a warning, but starts no alert', () => {
   const fastNow = withLately([[6, 3]], [[6, 3]], [[6, 3]]);

@@ -28,7 +28,7 @@ it.each([
   },
   { from: 'a bare log message', text: 'slow fdatasync', trouble: 'slow-disk' },
   { from: 'bench check --log --json', text: 'data-locked', trouble: 'data-locked' },
-])('recognizes an error message from $from', ({ text, trouble }) => {
+])('bench explain recognizes an error message from $from', ({ text, trouble }) => {
   expect(explain(text)).toMatchObject({ trouble, isHarmless: false, nearest: [] });
 });
 
@@ -39,7 +39,7 @@ it.each([
   ['Pods crash: no healthy etcd endpoint available', 'client-cannot-connect'],
   ['Headless service domain does not have an IP per initial...', 'bitnami-headless-service'],
   ['snapshot missing hash', 'snapshot-without-hash'],
-])('recognizes the shortened or retyped message "%s"', (text, trouble) => {
+])('bench explain recognizes the shortened or retyped message "%s"', (text, trouble) => {
   expect(explain(text).trouble).toBe(trouble);
 });
 
@@ -48,21 +48,21 @@ it.each([
   'failed to start the cluster after a node reboot',
   'How do I add a member to the cluster?',
   'etcd uses too much memory with many keys',
-])('neither recognizes "%s" nor suggests a problem', (text) => {
+])('bench explain matches no known problem to the vague text "%s", and suggests bench check', (text) => {
   expect(explain(text)).toMatchObject({ trouble: null, nearest: [] });
   expect(renderExplanation(explain(text), 120)).toContain('bench check FILE');
 });
 
-it('marks a harmless client warning', () => {
+it('bench explain marks a harmless client warning', () => {
   const text = 'transport: Error while dialing: dial tcp 127.0.0.1:2379: operation was canceled';
   expect(explain(text)).toMatchObject({ trouble: 'canceled-connection', isHarmless: true });
 });
 
-it('repeats the address from the message in its explanation', () => {
+it('bench explain repeats the address from the message in its explanation', () => {
   expect(explain('listen tcp 10.0.0.5:2380: bind: address already in use').words).toMatch(/port 10\.0\.0\.5:2380 /);
 });
 
-it('marks a message that a healthy etcd also logs as harmless', () => {
+it('bench explain marks a message that a healthy etcd also logs as harmless', () => {
   expect(explain('simple token is not cryptographically signed')).toMatchObject({ trouble: null, isHarmless: true });
 });
 
@@ -71,14 +71,17 @@ it.each([
   { text: 'data-lock', nearest: ['data-locked'] },
   { text: 'the space of the database is exceeded', nearest: ['quota'] },
   { text: 'segfault at 0 ip 00007f', nearest: [] },
-])('does not recognize "$text", and suggests the most similar problem, if there is one', ({ text, nearest }) => {
-  const explanation = explain(text);
-  expect(explanation).toMatchObject({ trouble: null, isHarmless: false });
-  expect(explanation.nearest.slice(0, 1)).toEqual(nearest);
-  expect(renderExplanation(explanation, 100)).toMatch(/^bench does not recognize this message\./);
-});
+])(
+  'bench explain does not recognize $text, and suggests the most similar problem, if there is one',
+  ({ text, nearest }) => {
+    const explanation = explain(text);
+    expect(explanation).toMatchObject({ trouble: null, isHarmless: false });
+    expect(explanation.nearest.slice(0, 1)).toEqual(nearest);
+    expect(renderExplanation(explanation, 100)).toMatch(/^bench does not recognize this message\./);
+  },
+);
 
-it('prints what the problem is, how to confirm it, and how to fix it', () => {
+it('bench explain prints what the problem is, how to confirm it, and how to fix it', () => {
   const { why, check, remedy } = troubles['data-locked'];
   expect(renderExplanation(explain('data-locked'), 120).split('\n')).toEqual([
     expect.stringMatching(/^The data directory .* \(data-locked\)\.$/),
@@ -90,7 +93,7 @@ it('prints what the problem is, how to confirm it, and how to fix it', () => {
   ]);
 });
 
-it('explains a check id, followed by the problem that the check detects', () => {
+it('bench explain explains a check id, followed by the problem that the check detects', () => {
   const explanation = explain('quota-used');
   expect(explanation).toMatchObject({ trouble: 'quota-near', checks: [{ id: 'quota-used', of: 'cluster' }] });
   expect(renderExplanation(explanation, 120)).toMatch(
@@ -98,7 +101,7 @@ it('explains a check id, followed by the problem that the check detects', () => 
   );
 });
 
-it('explains a check that has no related etcd problem, and all checks that share an id', () => {
+it('bench explain explains a check that has no related etcd problem, and all checks that share an id', () => {
   expect(renderExplanation(explain('swap'), 120)).toMatch(/^Check swap \(machine\): [^]*swapoff -a/);
   expect(explain('members').checks.map(({ of }) => of)).toEqual(['cluster', 'period', 'run']);
   expect(explain('constructor')).toMatchObject({ trouble: null, checks: [] });

@@ -14,7 +14,10 @@ it.each([
   ['--endpoints https://b:2381 --ssh ha,hb', ['hb'], '--ssh hb --etcd-port 2381'],
   ['--endpoints https://b:2381 --ssh ha', [null], '--endpoints https://b:2381'],
   ['--endpoints https://b:2381 --kube', ['etcd-0'], '--endpoints https://b:2381'],
-])('the suggested bench fix command connects to the same cluster as bench run s %s', (flags, hosts, connection) => {
-  const command = `bench run s ${flags}`.split(' ');
-  expect(runFixLine(['leftovers'], command, { endpoints, hosts })).toBe(`bench fix leftovers ${connection}`);
-});
+])(
+  'after "bench run s %s", the suggested bench fix command connects to the cluster that the run used',
+  (flags, hosts, connection) => {
+    const command = `bench run s ${flags}`.split(' ');
+    expect(runFixLine(['leftovers'], command, { endpoints, hosts })).toBe(`bench fix leftovers ${connection}`);
+  },
+);

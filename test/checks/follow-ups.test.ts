@@ -25,29 +25,49 @@ const full = withAll(() => sized(1_900));
 const largeHeap = scraped(`go_gc_gomemlimit_bytes 1e9\ngo_memstats_heap_inuse_bytes 0.95e9`);
 const leaking = withAll((each) => newMetrics({ use: { ...each.metrics.value!.use, leases: 50_000 } })(each));
 
-describe('the plan of follow-up reads', () => {
+describe('the plan of extra reads that a cluster check makes to find a cause', () => {
   const writing = scraped('etcd_mvcc_put_total 0', 'etcd_mvcc_put_total 20');
   it.each<[string, ClusterEvidence, object]>([
-    ['a healthy cluster', healthy, { kinds: [] }],
-    ['a nearly full quota', full, { kinds: ['contents'], followerId: 'a2' }],
-    ['a nearly full quota with ongoing writes', changed(full, ['a1'], writing), { kinds: ['traffic', 'contents'] }],
-    ['a nearly full quota that is mostly free pages', withAll(() => sized(1_900, 200)), { kinds: [] }],
-    ['leaked leases', leaking, { kinds: ['leases'] }],
+    ['is empty for a healthy cluster', healthy, { kinds: [] }],
+    ['samples the keys on a follower if the quota is nearly full', full, { kinds: ['contents'], followerId: 'a2' }],
     [
-      'leaked leases and a leader with a large heap',
+      'samples the write traffic and the keys if the quota is nearly full and writes continue',
+      changed(full, ['a1'], writing),
+      { kinds: ['traffic', 'contents'] },
+    ],
+    ['is empty if a nearly full database is mostly free pages', withAll(() => sized(1_900, 200)), { kinds: [] }],
+    ['samples the leases if leases leak', leaking, { kinds: ['leases'] }],
+    [
+      'skips the sample of leaked leases if the leader is near its memory limit',
       changed(leaking, ['a1'], largeHeap),
       { kinds: [], skipped: [{ kind: 'leases', reason: 'no-healthy-leader' }] },
     ],
     [
-      'a full quota and a leader with a large heap',
+      'still samples the keys for a nearly full quota if the leader is near its memory limit',
       changed(full, ['a1'], largeHeap),
       { kinds: ['contents'], skipped: [] },
     ],
-    ['a member that is down', withDown(full, 2), { kinds: ['contents'], obstacle: 'no-spare-voter' }],
-    ['a single member', { ...full, members: full.members.slice(0, 1) }, { obstacle: 'no-spare-voter' }],
-    ['one follower with a large heap', changed(full, ['a2'], largeHeap), { followerId: 'a3' }],
-    ['both followers with a large heap', changed(full, ['a2', 'a3'], largeHeap), { obstacle: 'memory-pressure' }],
-  ])('is correct for %s', (_, evidence, plan) => {
+    [
+      'is blocked if a member is down, because the quorum has no spare voter',
+      withDown(full, 2),
+      { kinds: ['contents'], obstacle: 'no-spare-voter' },
+    ],
+    [
+      'is blocked for a single member, because the quorum has no spare voter',
+      { ...full, members: full.members.slice(0, 1) },
+      { obstacle: 'no-spare-voter' },
+    ],
+    [
+      'uses the other follower if one follower is near its memory limit',
+      changed(full, ['a2'], largeHeap),
+      { followerId: 'a3' },
+    ],
+    [
+      'is blocked if both followers are near their memory limit',
+      changed(full, ['a2', 'a3'], largeHeap),
+      { obstacle: 'memory-pressure' },
+    ],
+  ])('%s', (_, evidence, plan) => {
     expect(planFollowUps(evidence, { isSwitchedOff: false })).toMatchObject(plan);
   });
 
@@ -68,10 +88,22 @@ describe('the headline for an exceeded quota', () => {
   };
 
   it.each([
-    [sampled(9_000, 9_000, 1_700), /live keys fill .* \/app\/jobs\/ /],
-    [sampled(10, 9_000, 1_700), /old revisions fill .* \/app\/jobs\/ /],
-    [sampled(9_000, 9_000, 20), /^(?!.*\/app).*history of deleted/],
-  ])('names a key prefix only if the sampled keys account for the database size (case %#)', (evidence, words) => {
+    [
+      'blames live keys, and names their prefix, if they account for the database size',
+      sampled(9_000, 9_000, 1_700),
+      /live keys fill .* \/app\/jobs\/ /,
+    ],
+    [
+      'blames old revisions, and names their prefix, if they account for the database size',
+      sampled(10, 9_000, 1_700),
+      /old revisions fill .* \/app\/jobs\/ /,
+    ],
+    [
+      'blames the history of deleted keys, and names no prefix, if the sampled keys are far smaller than the database',
+      sampled(9_000, 9_000, 20),
+      /^(?!.*\/app).*history of deleted/,
+    ],
+  ])('%s', (_, evidence, words) => {
     expect(firstCause(evidence)!.words).toMatch(words);
   });
 });

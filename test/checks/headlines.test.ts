@@ -300,9 +300,9 @@ const cases: Readonly<Record<string, Case>> = {
   },
 };
 
-it.each(Object.entries(cases))(
-  'the headline claims no more than was measured: %s',
-  (_, { result, headline, says = [], never }) => {
+it.each(Object.entries(cases).map(([name, row]) => [name, row.headline, row] as const))(
+  'the report for the benchmark result "%s" claims no more than was measured, and begins with "%s"',
+  (_, headline, { result, says = [], never }) => {
     const { word, verdict, meaning, facts, remedy, next } = judgeRun(result());
     const text = [`${word ?? verdict} ${meaning}`, ...facts, remedy ?? '', next === null ? '' : `next: ${next}`].join(
       '\n',
@@ -315,7 +315,7 @@ it.each(Object.entries(cases))(
 
 describe('a run that did not pass has a remedy, and does not suggest repeating the same command', () => {
   const failed = verdictCases.filter(({ verdict }) => ['FAIL', 'INVALID', 'INCONCLUSIVE'].includes(verdict));
-  it.each(failed)('for the case: $what', ({ changes }) => {
+  it.each(failed)('in the simulated scenario $what, whose verdict is $verdict', ({ changes }) => {
     const result = run(changes);
     const { remedy, targets, next } = judgeRun(result);
     expect(remedy ?? targets[0]!.causes[0]?.remedy).toMatch(/\w/);

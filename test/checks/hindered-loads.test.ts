@@ -83,9 +83,9 @@ function again(day: Day, thresholds: Thresholds): string | null {
 const everySecond = (who: Who, ms: number): Pause[] =>
   Array.from({ length: seconds }, (_, i) => [who, i * 1e3 + 300, ms]);
 const blames = [
-  { who: 'generator', verdict: 'INVALID', cause: 'generator-stopped' },
-  { who: 'steal', verdict: 'INCONCLUSIVE', cause: 'cpu-steal' },
-  { who: 'program', verdict: 'INCONCLUSIVE', cause: 'other-programs' },
+  { what: 'a stall of the load generator', who: 'generator', verdict: 'INVALID', cause: 'generator-stopped' },
+  { what: 'CPU steal', who: 'steal', verdict: 'INCONCLUSIVE', cause: 'cpu-steal' },
+  { what: 'other busy processes', who: 'program', verdict: 'INCONCLUSIVE', cause: 'other-programs' },
 ] as const;
 
 it.each([
@@ -93,7 +93,7 @@ it.each([
   { stallMs: 40, crowdedSecond: 15, cause: 'generator-stopped' },
   { stallMs: 600, crowdedSecond: 8, cause: 'generator-stopped' },
 ])(
-  'a generator stall of $stallMs ms in second 8, with other processes busy in second $crowdedSecond, gives $cause',
+  'a load generator stall of $stallMs ms in second 8, with other processes busy in second $crowdedSecond, makes the run INVALID with the cause $cause',
   ({ stallMs, crowdedSecond, cause }) => {
     const result = loadOn({ pauses: [['generator', 8_400, stallMs]] }, { maxLatencyMs: 20 });
     const [round] = result.rounds;
@@ -105,7 +105,7 @@ it.each([
   },
 );
 
-describe.each(blames)('a pause of the load, caused by $who', ({ who, verdict, cause }) => {
+describe.each(blames)('a pause in a benchmark run, caused by $what,', ({ who, verdict, cause }) => {
   const pause: Pause = [who, 8_400, 1_500];
 
   it.each<Thresholds>([{ maxLatencyMs: 100 }, { maxP99Ms: 50 }, { maxStddevMs: 20 }])(
@@ -148,7 +148,7 @@ describe.each(blames)('a pause of the load, caused by $who', ({ who, verdict, ca
       },
       thresholds: { maxLatencyMs: 500 },
     },
-  ])('does not excuse a server that $what: $thresholds', ({ day, thresholds }) => {
+  ])('does not prevent a FAIL for a server that $what and misses the threshold $thresholds', ({ day, thresholds }) => {
     const { verdict, causes } = verdictOf({ pauses: [pause], ...day }, thresholds);
     expect(verdict).toBe('FAIL');
     expect(causes.map(({ id }) => id)).not.toContain(cause);
@@ -161,12 +161,20 @@ describe('a constant CPU steal of 4 %', () => {
   it('makes a narrowly missed p99 threshold inconclusive', () =>
     expect(verdictOf({ pauses }, { maxP99Ms: 20 }).verdict).toBe('INCONCLUSIVE'));
 
-  it.each<[Partial<Day>, Thresholds]>([
-    [{ replyMs: 30 }, { maxP99Ms: 20 }],
-    [{ mostPerSec: 80 }, { minRatePerSec: 90 }],
-    [{ pauses: [...pauses, ...everySecond('server', 300)] }, { maxP99Ms: 100 }],
-    [{ pauses: [...pauses, ...everySecond('server', 300)] }, { maxStddevMs: 20 }],
-  ])('does not excuse a slow server (case %#)', (day, thresholds) => {
+  it.each<[string, Partial<Day>, Thresholds]>([
+    ['misses the p99 threshold because every response is slow', { replyMs: 30 }, { maxP99Ms: 20 }],
+    ['cannot reach the minimum rate', { mostPerSec: 80 }, { minRatePerSec: 90 }],
+    [
+      'misses the p99 threshold because it pauses every second',
+      { pauses: [...pauses, ...everySecond('server', 300)] },
+      { maxP99Ms: 100 },
+    ],
+    [
+      'misses the standard deviation threshold because it pauses every second',
+      { pauses: [...pauses, ...everySecond('server', 300)] },
+      { maxStddevMs: 20 },
+    ],
+  ])('does not prevent a FAIL for a server that %s', (_, day, thresholds) => {
     expect(verdictOf({ pauses, ...day }, thresholds).verdict).toBe('FAIL');
     expect(again({ pauses, ...day }, thresholds)).toBeNull();
   });

@@ -24,13 +24,28 @@ it('the quota forecast passes for a cluster whose quota is disabled', () => {
 });
 
 it.each([
-  [422, '{"error":"query processing would load too many samples"}', /--query\.max-samples/],
-  [403, 'Forbidden', /USER:PASSWORD@HOST/],
-  [401, '{"message":"Unauthorized"}', /USER:PASSWORD@HOST/],
-  [200, '<html>', /up to \/api\/v1/],
-  [200, '{"data":{"result":[]}}', /scrape configuration/],
-  [500, '{"error":"no space left"}', /reachable/],
-])('the Prometheus response %i %s gets a specific remedy', async (status, page, remedy) => {
+  [
+    'rejects a query for too many samples, the remedy names --query.max-samples',
+    422,
+    '{"error":"query processing would load too many samples"}',
+    /--query\.max-samples/,
+  ],
+  ['responds with 403, the remedy shows how to pass credentials', 403, 'Forbidden', /USER:PASSWORD@HOST/],
+  [
+    'responds with 401, the remedy shows how to pass credentials',
+    401,
+    '{"message":"Unauthorized"}',
+    /USER:PASSWORD@HOST/,
+  ],
+  ['responds with an HTML page, the remedy is to correct the URL', 200, '<html>', /up to \/api\/v1/],
+  [
+    'returns no series, the remedy points to the scrape configuration',
+    200,
+    '{"data":{"result":[]}}',
+    /scrape configuration/,
+  ],
+  ['responds with 500, the remedy is to check that it is reachable', 500, '{"error":"no space left"}', /reachable/],
+])('if Prometheus %s', async (_, status, page, remedy) => {
   const server = createServer((_, response) => response.writeHead(status, { connection: 'close' }).end(page));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());

@@ -14,18 +14,23 @@ type Looks = readonly (readonly [totalMs: number, count: number])[];
 const good: Looks = [[6, 3]];
 
 it.each<readonly [string, readonly Looks[], string, readonly string[] | undefined]>([
-  ['every fsync is fast', [good, good, good], 'pass', undefined],
-  ['every fsync of one member is slow', [good, [[2_136, 3]], good], 'warn', ['infra2']],
+  ['passes when every fsync is fast', [good, good, good], 'pass', undefined],
+  ['warns about one member when all its fsyncs are slow', [good, [[2_136, 3]], good], 'warn', ['infra2']],
   [
-    'one member is very slow, and the others are slightly delayed',
+    'warns about only the very slow member when the others are slightly delayed',
     [[[45, 3]], [[2_136, 3]], [[33, 3]]],
     'warn',
     ['infra2'],
   ],
-  ['two disks are slow', [good, [[2_136, 3]], [[1_200, 3]]], 'warn', ['infra2', 'infra3']],
-  ['a member had only one fsync, and it was slow', [good, [[712, 1]], good], 'skip', undefined],
   [
-    'each of two samples has only one fsync, and both are slow',
+    'warns about both members when two disks are slow',
+    [good, [[2_136, 3]], [[1_200, 3]]],
+    'warn',
+    ['infra2', 'infra3'],
+  ],
+  ['is skipped when a member had only one fsync, and it was slow', [good, [[712, 1]], good], 'skip', undefined],
+  [
+    'warns when each of two samples has only one fsync, and both are slow',
     [
       good,
       [
@@ -38,7 +43,7 @@ it.each<readonly [string, readonly Looks[], string, readonly string[] | undefine
     ['infra2'],
   ],
   [
-    'a member was slow only briefly',
+    'passes when a member was slow only briefly',
     [
       good,
       [
@@ -50,8 +55,8 @@ it.each<readonly [string, readonly Looks[], string, readonly string[] | undefine
     'pass',
     undefined,
   ],
-  ['nobody wrote', [[[0, 0]], [[0, 0]], [[0, 0]]], 'skip', undefined],
-])('the WAL fsync latency check gives the right status when %s', (_, members, status, names) => {
+  ['is skipped when there were no writes', [[[0, 0]], [[0, 0]], [[0, 0]]], 'skip', undefined],
+])('the WAL fsync latency check %s', (_, members, status, names) => {
   const { findings } = judgeCluster(withLately(...members));
   const finding = findings.find(({ id }) => id === 'wal-fsync-latency')!;
   expect([finding.status, finding.members]).toEqual([status, names]);
@@ -87,15 +92,20 @@ const times = (count: number, ms: number): readonly number[] => Array<number>(co
 const spiky = (slow: number, ms: number, count = 300) => [...times(slow, ms), ...times(count - slow, 1)];
 
 it.each<readonly [string, readonly (readonly number[])[], keyof typeof profiles, string]>([
-  ['3 % take 50 ms', [spiky(9, 50), spiky(9, 50)], 'etcd', 'warn'],
-  ['3 % take 20 ms', [spiky(9, 20), spiky(9, 20)], 'etcd', 'warn'],
-  ['3 % take 20 ms on a network disk', [spiky(9, 20), spiky(9, 20)], 'cloud', 'pass'],
-  ['3 % are in the bucket that contains the limit', [spiky(9, 9), spiky(9, 9)], 'etcd', 'pass'],
-  ['3 % were slow for a moment', [spiky(9, 50), spiky(0, 50)], 'etcd', 'pass'],
-  ['exactly 1 % are slow', [spiky(10, 50, 1_000)], 'etcd', 'pass'],
-  ['just over 1 % are slow', [spiky(11, 50, 1_000)], 'etcd', 'warn'],
-  ['the slowest 2 % are only two fsyncs', [spiky(2, 50, 100), spiky(2, 50, 100)], 'etcd', 'pass'],
-])('the fsync p99 is judged even if the mean is good: %s', (_, intervals, profile, status) => {
+  ['warns if 3 % of fsyncs take 50 ms', [spiky(9, 50), spiky(9, 50)], 'etcd', 'warn'],
+  ['warns if 3 % of fsyncs take 20 ms', [spiky(9, 20), spiky(9, 20)], 'etcd', 'warn'],
+  ['passes under the cloud profile if 3 % of fsyncs take 20 ms', [spiky(9, 20), spiky(9, 20)], 'cloud', 'pass'],
+  [
+    'passes if 3 % of fsyncs are in the histogram bucket that contains the limit',
+    [spiky(9, 9), spiky(9, 9)],
+    'etcd',
+    'pass',
+  ],
+  ['passes if 3 % of fsyncs were slow in only one of two samples', [spiky(9, 50), spiky(0, 50)], 'etcd', 'pass'],
+  ['passes if exactly 1 % of fsyncs are slow', [spiky(10, 50, 1_000)], 'etcd', 'pass'],
+  ['warns if just over 1 % of fsyncs are slow', [spiky(11, 50, 1_000)], 'etcd', 'warn'],
+  ['passes if the slowest 2 % are only two fsyncs per sample', [spiky(2, 50, 100), spiky(2, 50, 100)], 'etcd', 'pass'],
+])('with a good mean latency, the check of the WAL fsync p99 %s', (_, intervals, profile, status) => {
   const { answer, finding } = judged([], intervals, profiles[profile]);
   const isSlow = status === 'warn';
   expect([finding.status, finding.members]).toEqual([status, isSlow ? ['infra1'] : undefined]);

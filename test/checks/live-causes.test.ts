@@ -16,11 +16,14 @@ it.each([
   ['heavy-readers', 'other-clients', 'h1'],
   ['heavy-readers-without-hosts', 'other-clients', 'http://192.0.2.1:2379'],
   ['early-restart-without-hosts', 'member-restarted', 'http://192.0.2.1:2379'],
-])('the recorded run %s has the cause %s on %s', (name, id, host) => {
-  const { meaning, targets } = judgeRun(recorded(name));
-  expect(targets[0]!.causes[0]).toMatchObject({ id, hosts: [host], basis: 'measured' });
-  expect(meaning).toContain(targets[0]!.causes[0]!.headline);
-});
+])(
+  'the diagnosis of the recorded run with the injected fault "%s" names the cause "%s" on the host %s',
+  (name, id, host) => {
+    const { meaning, targets } = judgeRun(recorded(name));
+    expect(targets[0]!.causes[0]).toMatchObject({ id, hosts: [host], basis: 'measured' });
+    expect(meaning).toContain(targets[0]!.causes[0]!.headline);
+  },
+);
 
 it('retransmissions at a varying send rate are diagnosed as packet loss, not as a bandwidth limit', () => {
   let second = 0;
@@ -36,8 +39,11 @@ it('no compaction is advised for database growth that other clients caused', () 
 it.each([
   ['cpu-limit-on-another-host', 'h1,192.0.2.2,192.0.2.3'],
   ['starved-member-without-hosts', '192.0.2.1,192.0.2.2,192.0.2.3'],
-])('the recorded run %s has no known cause, and the next command adds --ssh for all hosts', (name, hosts) => {
-  const { targets, next } = judgeRun(recorded(name));
-  expect(targets[0]!.causes[0]?.basis).toBe('unknown');
-  expect(next).toContain(`--ssh ${hosts}`);
-});
+])(
+  'the diagnosis of the recorded run with the injected fault "%s" finds no cause, and suggests a rerun with --ssh for all hosts',
+  (name, hosts) => {
+    const { targets, next } = judgeRun(recorded(name));
+    expect(targets[0]!.causes[0]?.basis).toBe('unknown');
+    expect(next).toContain(`--ssh ${hosts}`);
+  },
+);

@@ -15,11 +15,14 @@ describe('the readiness check of a host', () => {
     expect(judgeMachine(ready)).toMatchObject({ verdict: 'READY', exitCode: 0, causes: [] });
   });
 
-  it.each(machineCases)('judges a host that $what as $verdict', ({ verdict, says, evidence }) => {
-    const judged = judgeMachine(evidence);
-    expect(judged.verdict).toBe(verdict);
-    expect(judged.causes.flatMap(({ explains }) => explains).sort()).toEqual([...says].sort());
-  });
+  it.each(machineCases)(
+    'gives the verdict $verdict for the simulated host that $what',
+    ({ verdict, says, evidence }) => {
+      const judged = judgeMachine(evidence);
+      expect(judged.verdict).toBe(verdict);
+      expect(judged.causes.flatMap(({ explains }) => explains).sort()).toEqual([...says].sort());
+    },
+  );
 
   it('is tested with at least one failing case for every check', () => {
     const failed = new Set(machineCases.flatMap(({ says }) => says));

@@ -81,10 +81,10 @@ const prometheus = (spec: object, labels = {}) => ({
 
 describe('bench monitor on a kubeadm cluster', () => {
   it.each([
-    { setup: 'three members', pods: three((n) => kubeadmPod(n)), hasCommand: true },
-    { setup: 'two members', pods: three((n) => kubeadmPod(n)).slice(1), hasCommand: false },
-    { setup: 'IPv6', pods: three((n) => kubeadmPod(n, '[::1]')), hasCommand: false },
-  ])('prints the restart command only for setups on which it has been tested: $setup', async ({ pods, hasCommand }) => {
+    { setup: 'it is printed for three members', pods: three((n) => kubeadmPod(n)), hasCommand: true },
+    { setup: 'it is omitted for two members', pods: three((n) => kubeadmPod(n)).slice(1), hasCommand: false },
+    { setup: 'it is omitted for IPv6', pods: three((n) => kubeadmPod(n, '[::1]')), hasCommand: false },
+  ])('prints the command that opens the metrics port only for tested setups: $setup', async ({ pods, hasCommand }) => {
     const { result } = await monitor({ pods });
     expect(stepIn(result, 'open-port').commands !== undefined).toBe(hasCommand);
   });
@@ -95,9 +95,13 @@ describe('bench monitor on a kubeadm cluster', () => {
   });
 
   it.each([
-    { ports: 'closed', open: /^$/, steps: [] },
-    { ports: 'open', open: /:2381/, steps: ['keep-on-upgrade'] },
-  ])('advises $steps if every member is scraped, and the ports are $ports', async ({ open, steps }) => {
+    { what: 'nothing if the metrics ports are closed', open: /^$/, steps: [] },
+    {
+      what: 'only how to keep the setting across upgrades if the metrics ports are open',
+      open: /:2381/,
+      steps: ['keep-on-upgrade'],
+    },
+  ])('whose members are all scraped already advises $what', async ({ open, steps }) => {
     const { situation } = await monitor({ pods: three((n) => kubeadmPod(n)) }, null, open);
     const setup = { ...situation.setup, kubeadmPatch: { clusterConfiguration: '', resourceVersion: '1' } };
     expect(openingSteps({ ...situation, setup }, []).map(({ id }) => id)).toEqual(steps);
@@ -116,22 +120,32 @@ describe('bench monitor on a kubeadm cluster', () => {
   const quota = { name: 'quota-backend-bytes', value: '1' };
 
   it.each([
-    { version: 'v1beta4', before: undefined, after: [listener(url)] },
-    { version: 'v1beta4', before: [quota], after: [quota, listener(url)] },
-    { version: 'v1beta4', before: [listener('http://127.0.0.1:2381'), quota], after: [listener(url), quota] },
-    { version: 'v1beta3', before: undefined, after: { 'listen-metrics-urls': url } },
-    { version: 'v1beta3', before: { metrics: 'basic' }, after: { metrics: 'basic', 'listen-metrics-urls': url } },
-  ])('adds the metrics listener to the extraArgs $before of $version', ({ version, before, after }) => {
+    { what: 'no extraArgs', version: 'v1beta4', before: undefined, after: [listener(url)] },
+    { what: 'another flag in extraArgs', version: 'v1beta4', before: [quota], after: [quota, listener(url)] },
+    {
+      what: 'a metrics listener on localhost',
+      version: 'v1beta4',
+      before: [listener('http://127.0.0.1:2381'), quota],
+      after: [listener(url), quota],
+    },
+    { what: 'no extraArgs', version: 'v1beta3', before: undefined, after: { 'listen-metrics-urls': url } },
+    {
+      what: 'another flag in extraArgs',
+      version: 'v1beta3',
+      before: { metrics: 'basic' },
+      after: { metrics: 'basic', 'listen-metrics-urls': url },
+    },
+  ])('sets listen-metrics-urls in a $version ClusterConfiguration that has $what', ({ version, before, after }) => {
     const patched = withMetricsListener(configuration(version, { local: { extraArgs: before } }), url);
     expect(parse(patched!)).toEqual(parse(configuration(version, { local: { extraArgs: after } })));
   });
 
-  it.each([{ external: {} }, { local: { extraArgs: [listener('http://[::]:2381')] } }])(
-    'does not patch the etcd configuration %j',
-    (etcd) => {
-      expect(withMetricsListener(configuration('v1beta4', etcd), url)).toBeNull();
-    },
-  );
+  it.each([
+    ['is external', { external: {} }],
+    ['already serves metrics on all addresses', { local: { extraArgs: [listener('http://[::]:2381')] } }],
+  ])('does not patch a ClusterConfiguration whose etcd %s', (_, etcd) => {
+    expect(withMetricsListener(configuration('v1beta4', etcd), url)).toBeNull();
+  });
 });
 
 describe('bench monitor on a distribution without etcd pods', () => {

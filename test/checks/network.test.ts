@@ -74,20 +74,45 @@ it.each<[string, Changes]>([
   expect(judgeCluster(probed(changes)).causes).toEqual([]);
 });
 
-it.each<[string, string[], Changes]>([
-  ['path-mtu', ['infra1', 'infra2', 'infra3'], { infra1: local, infra2: blackHole, infra3: blackHole }],
-  ['path-mtu', ['infra3'], { infra3: failing('handshake-lost') }],
-  ['packet-loss', ['infra2'], { infra2: lossy }],
-  ['low-bandwidth', ['infra2'], { infra2: narrow }],
-  ['low-bandwidth', ['infra1', 'infra2'], { infra1: backlog({}) }],
-  ['low-bandwidth', ['infra2'], { infra1: local, infra2: peer({ tcp: { ...tcp, rttMs: 900 } }) }],
-  ['slow-network', ['infra3'], { infra1: local, infra3: far }],
-  ['slow-network', ['infra3'], { infra1: local, infra3: peer({ transfer: distant, tcp }) }], // behind a proxy
-  ['slow-member', ['infra2'], { infra2: starved }],
-  ['peer-port-unreachable', ['infra3'], { infra3: failing('dropped') }],
-  ['wrong-client-url', ['infra1'], { all: local, infra1: clientUrl('refused') }],
-  ['http-not-served', ['infra2'], { infra2: hangs }],
-])('the network probes report %s on the members %j', (trouble, members, changes) => {
+it.each<[string, string, string[], Changes]>([
+  [
+    'large packets from one member to both others are lost',
+    'path-mtu',
+    ['infra1', 'infra2', 'infra3'],
+    { infra1: local, infra2: blackHole, infra3: blackHole },
+  ],
+  ['the TLS handshake with one member is lost', 'path-mtu', ['infra3'], { infra3: failing('handshake-lost') }],
+  ['requests to one member stall with TCP retransmits', 'packet-loss', ['infra2'], { infra2: lossy }],
+  ['a large transfer to one member is slow', 'low-bandwidth', ['infra2'], { infra2: narrow }],
+  [
+    'data queues up on the connection between two members',
+    'low-bandwidth',
+    ['infra1', 'infra2'],
+    { infra1: backlog({}) },
+  ],
+  [
+    'the TCP round trip to one member grows to 900 ms',
+    'low-bandwidth',
+    ['infra2'],
+    { infra1: local, infra2: peer({ tcp: { ...tcp, rttMs: 900 } }) },
+  ],
+  ['every round trip to one member takes 120 ms', 'slow-network', ['infra3'], { infra1: local, infra3: far }],
+  [
+    'round trips to one member behind a proxy take 120 ms',
+    'slow-network',
+    ['infra3'],
+    { infra1: local, infra3: peer({ transfer: distant, tcp }) },
+  ], // behind a proxy
+  ['requests to one member stall without TCP retransmits', 'slow-member', ['infra2'], { infra2: starved }],
+  ['packets to one peer port are dropped', 'peer-port-unreachable', ['infra3'], { infra3: failing('dropped') }],
+  [
+    'an advertised client URL refuses connections',
+    'wrong-client-url',
+    ['infra1'],
+    { all: local, infra1: clientUrl('refused') },
+  ],
+  ['GET /version hangs on one member', 'http-not-served', ['infra2'], { infra2: hangs }],
+])('if %s, the network probes report "%s" on the members %j', (_, trouble, members, changes) => {
   expect(judgeCluster(probed(changes)).causes).toMatchObject([{ trouble, members }]);
 });
 
@@ -110,10 +135,10 @@ const slowTrips = withAll((member) => {
 });
 
 it.each<[string, Changes, boolean]>([
-  ['a slow link', { infra1: local, infra3: far }, true],
-  ['a slow member', { infra1: local, infra3: starved }, false],
-  ['a link that is fast again', { infra1: local }, false],
-])('raising the election timeout is advised only for a slow link: %s', (_, changes, isAdvised) => {
+  ['advised if the probes find a slow link', { infra1: local, infra3: far }, true],
+  ['not advised if the probes find a slow member', { infra1: local, infra3: starved }, false],
+  ['not advised if the link is fast again', { infra1: local }, false],
+])('with slow peer round trips, raising the election timeout is %s', (_, changes, isAdvised) => {
   const { findings } = judgeCluster(probed(changes, slowTrips));
   expect(findings.some(({ remedy }) => remedy?.includes('--election-timeout'))).toBe(isAdvised);
   expect(findings.find(({ id }) => id === 'slow-network')!.status).toBe(isAdvised ? 'warn' : 'pass');
@@ -154,17 +179,14 @@ const jitter = withAll((member) => {
 });
 
 it.each<[string, Changes, ClusterEvidence, boolean]>([
-  ['from outside', {}, healthy, false],
-  ['from outside, and etcd measures delays too', {}, jitter, true],
-  ["from a member's host", { infra1: local }, healthy, true],
-])(
-  'heavy packet loss to one member and slight loss to another is judged by where it is measured: %s',
-  (_, changes, evidence, isFound) => {
-    const slight = peer({ transfer: stalling, tcp: { ...tcp, retransmits: 1 } });
-    const { causes } = judgeCluster(probed({ ...changes, infra2: lossy, infra3: slight }, evidence));
-    expect(causes.some(({ id }) => id === 'packet-loss')).toBe(isFound);
-  },
-);
+  ['not reported if it is measured only from outside the cluster', {}, healthy, false],
+  ['reported if it is measured from outside the cluster, and etcd measures delays too', {}, jitter, true],
+  ['reported if it is measured from the host of a member', { infra1: local }, healthy, true],
+])('heavy packet loss to one member, with slight loss to another, is %s', (_, changes, evidence, isFound) => {
+  const slight = peer({ transfer: stalling, tcp: { ...tcp, retransmits: 1 } });
+  const { causes } = judgeCluster(probed({ ...changes, infra2: lossy, infra3: slight }, evidence));
+  expect(causes.some(({ id }) => id === 'packet-loss')).toBe(isFound);
+});
 
 it('the disk is not blamed if the member also stalls on trivial requests', () => {
   const { causes } = judgeCluster(probed({ infra2: starved }, withLately([[10, 10]], [[600, 10]], [[10, 10]])));
@@ -172,9 +194,17 @@ it('the disk is not blamed if the member also stalls on trivial requests', () =>
 });
 
 it.each([
-  ['gateway-common-name', 'gateway-common-name'],
-  ['of-a-later-version', 'http-not-served'],
-])('the HTTP rejection %s is reported as the problem %s', (problem, trouble) => {
+  [
+    'a gRPC gateway that rejects a client certificate for its common name is reported as that problem',
+    'gateway-common-name',
+    'gateway-common-name',
+  ],
+  [
+    'an HTTP rejection whose reason is unknown to this version is reported as "http-not-served"',
+    'of-a-later-version',
+    'http-not-served',
+  ],
+])('%s', (_, problem, trouble) => {
   const failedPaths = [{ path: '/v3/maintenance/status', status: 400, problem }];
   const { causes } = judgeCluster(probed({ all: ({ client }) => ({ client: { ...client!, failedPaths } }) }));
   expect(causes).toMatchObject([{ trouble }]);
@@ -183,18 +213,22 @@ it.each([
 const electing = withAll(newMetrics({ leaderChanges: 900 }));
 
 it.each([
-  [true, 'link-down'],
-  [false, 'elections'],
-])('a network link explains elections only if it flaps during the check (flaps: %s)', (hasChanged, trouble) => {
+  ['explains elections if it flaps during the check', true, 'link-down'],
+  ['does not explain elections if it is stable during the check', false, 'elections'],
+])('a network interface that has lost its carrier %s', (_, hasChanged, trouble) => {
   const link = { device: 'eth0', hasCarrier: true, carrierLosses: 9, hasChanged };
   expect(judgeCluster(probed({ infra1: () => ({ link }) }, electing)).causes).toMatchObject([{ trouble }]);
 });
 
 it.each<[string, (from: string, to: string) => boolean, boolean]>([
-  ['only the links of that member break', (from, to) => from === 'a3' || to === 'a3', true],
-  ['that member restarts', (_, to) => to === 'a3', false],
-  ['all links break', () => true, false],
-])("a member's link is suspected only if that member alone loses all its peers: %s", (_, breaks, expected) => {
+  [
+    'suspected if only the connections of that member break, in both directions',
+    (from, to) => from === 'a3' || to === 'a3',
+    true,
+  ],
+  ['not suspected if only its peers count disconnects, as after a restart', (_, to) => to === 'a3', false],
+  ['not suspected if all connections between members break', () => true, false],
+])("from the peer disconnect counters, a member's network link is %s", (_, breaks, expected) => {
   const evidence = withAll(({ id, metrics }) => {
     const lost = metrics.value!.peers.filter((each) => breaks(id, each.id));
     const text = lost.map((each) => `etcd_network_disconnected_peers_total{Remote="${each.id}"} 8\n`).join('');
@@ -209,9 +243,9 @@ it('a deposed leader is not reported as following itself', () => {
 });
 
 it.each([
-  ['02', true],
-  ['01', false],
-])('CAs with the same name are distinguished by their key id: %s', (key, expected) => {
+  ['reported as having another CA if the key IDs differ', '02', true],
+  ['not reported as having another CA if the key IDs are equal', '01', false],
+])('a member that is down, and whose CA has the same name as that of its peers, is %s', (_, key, expected) => {
   const evidence = withDown(healthy, 2);
   const usual = { ...healthy.members[0]!.certificates[0]!, port: 'peer', issuer: 'CN=ca' } as const;
   const members = evidence.members.map((each, i) => ({

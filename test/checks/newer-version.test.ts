@@ -34,15 +34,23 @@ const judge = (evidence: ClusterEvidence): Answer => judgeEvidence({ cluster: ev
 const newerNotes = ({ notes }: Answer): readonly string[] => notes.filter((note) => note.includes('newer than 3.7'));
 
 it.each([
-  [['3.7.99', '3.3.1', 'latest', null], null],
-  [['3.8', 'v3.8.0-alpha.0', '3.7.1', '3.8.0-alpha.0 (new)'], 'etcd 3.8.0-alpha.0 is newer'],
-  [['4.0.0', '3.10.0', '3.9.0'], 'etcd 3.9.0, 3.10.0 and 4.0.0 are newer'],
-])('for the versions %j, the note about newer versions says: %s', (all, words) =>
+  ['is omitted for 3.7.99, older versions and unparsable ones', ['3.7.99', '3.3.1', 'latest', null], null],
+  [
+    'names 3.8.0-alpha.0 once, however it is spelled',
+    ['3.8', 'v3.8.0-alpha.0', '3.7.1', '3.8.0-alpha.0 (new)'],
+    'etcd 3.8.0-alpha.0 is newer',
+  ],
+  [
+    'lists several newer versions in numeric order',
+    ['4.0.0', '3.10.0', '3.9.0'],
+    'etcd 3.9.0, 3.10.0 and 4.0.0 are newer',
+  ],
+])('the note about etcd versions newer than bench knows %s', (_, all, words) =>
   expect(describeNewer(all)?.split(' than ')[0] ?? null).toBe(words),
 );
 
-describe.each(versions)('the unknown newer version %s', (version) => {
-  it('passes a check with one note, even without any known metric', () => {
+describe.each(versions)('etcd %s, which is newer than bench knows,', (version) => {
+  it('passes the cluster check with one note about its version, even without any known metric', () => {
     const metrics = found(digestOf([new Exposition(new Map(), new Map())], []));
     const bare = { ...healthy, members: healthy.members.map((member) => ({ ...member, metrics })) };
     for (const answer of [healthy, bare].map((evidence) => judge(running(version, evidence)))) {
@@ -51,7 +59,7 @@ describe.each(versions)('the unknown newer version %s', (version) => {
     }
   });
 
-  it('adds one note to the verdict of a run', () => {
+  it('adds a note about its version to the verdict of a run, and does not change that verdict', () => {
     const result = sampleResult('two-targets');
     const rounds = result.rounds.map((round) => ({ ...round, server: { ...round.server, version } }));
     const verdict = judgeRun({ ...result, rounds });
@@ -96,7 +104,7 @@ it('for a newer version, no catalogue remedy keeps a destructive command or half
   expect(kept.filter((remedy) => destructive.test(remedy) || remedy.includes('(1)'))).toEqual([]);
 });
 
-describe('the configuration check for a newer version', () => {
+describe('the configuration check for an etcd version newer than bench knows', () => {
   const problemsOf = async (image: string, flag: string, variable = 'TZ=UTC'): Promise<readonly string[]> => {
     const service = { image, command: ['etcd', flag], environment: [variable] };
     const { findings } = await verdictOn(`services:\n  etcd: ${JSON.stringify(service)}\n`, 'compose.yaml');
@@ -107,14 +115,50 @@ describe('the configuration check for a newer version', () => {
   const image = (version: string): string => `quay.io/coreos/etcd:v${version}`;
 
   it.each([
-    { flag: '--brand-new=1', known: ['fail known-flags'], newer: ['skip known-flags'] },
-    { flag: '--feature-gates=BrandNew=true', known: ['fail start'], newer: ['skip known-flags'] },
-    { flag: '--name=a', variable: 'ETCD_MAX_WALZ=1', known: ['warn known-flags'], newer: ['skip known-flags'] },
-    { flag: '--max-snapshots=3', known: [], newer: ['warn known-flags'] },
-    { flag: '--v2-deprecation=gone', known: [], newer: ['warn known-flags'] },
-    { flag: '--enable-v2', known: ['fail known-flags'], newer: ['fail known-flags'] },
-    { flag: '--max-wals=many', known: ['fail start'], newer: ['fail start'] },
-  ])('judges $flag $variable as $newer', async ({ flag, variable, known, newer }) => {
+    {
+      what: 'skips an unknown flag, which fails on 3.7',
+      flag: '--brand-new=1',
+      known: ['fail known-flags'],
+      newer: ['skip known-flags'],
+    },
+    {
+      what: 'skips an unknown feature gate, which fails on 3.7',
+      flag: '--feature-gates=BrandNew=true',
+      known: ['fail start'],
+      newer: ['skip known-flags'],
+    },
+    {
+      what: 'skips an unknown ETCD_ variable, which is a warning on 3.7',
+      flag: '--name=a',
+      variable: 'ETCD_MAX_WALZ=1',
+      known: ['warn known-flags'],
+      newer: ['skip known-flags'],
+    },
+    {
+      what: 'warns about --max-snapshots, which passes on 3.7',
+      flag: '--max-snapshots=3',
+      known: [],
+      newer: ['warn known-flags'],
+    },
+    {
+      what: 'warns about --v2-deprecation=gone, which passes on 3.7',
+      flag: '--v2-deprecation=gone',
+      known: [],
+      newer: ['warn known-flags'],
+    },
+    {
+      what: 'fails for the removed flag --enable-v2, as on 3.7',
+      flag: '--enable-v2',
+      known: ['fail known-flags'],
+      newer: ['fail known-flags'],
+    },
+    {
+      what: 'fails for a --max-wals that is not a number, as on 3.7',
+      flag: '--max-wals=many',
+      known: ['fail start'],
+      newer: ['fail start'],
+    },
+  ])('$what', async ({ flag, variable, known, newer }) => {
     expect(await problemsOf(image('3.7.1'), flag, variable)).toEqual(known);
     for (const version of versions) expect(await problemsOf(image(version), flag, variable)).toEqual(newer);
   });

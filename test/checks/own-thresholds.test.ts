@@ -37,19 +37,39 @@ function judge(thresholds: string, changeSample: (i: number) => Partial<ServerSa
 }
 
 it.each([
-  ['{ maxP99: 50ms, operations: { list: { maxP90: 500ms } } }', ['FAIL', 'latency-p99 pass', 'latency-p90:list fail']],
-  ['{ operations: { list pods: { maxLatency: 1s } } }', ['PASS', 'latency-max:list:pods pass']],
-  ['{ operations: { range: { maxLatency: 5ms } } }', ['PASS', 'latency-max:range pass']],
-  ['{ operations: { list: { maxP99: 1s } } }', ['INCONCLUSIVE', 'latency-p99:list skip']],
-])('a run is judged by the per-operation thresholds %s', (thresholds, expected) =>
+  [
+    'fails a p90 threshold of 500 ms for lists, although its overall p99 passes',
+    '{ maxP99: 50ms, operations: { list: { maxP90: 500ms } } }',
+    ['FAIL', 'latency-p99 pass', 'latency-p90:list fail'],
+  ],
+  [
+    'passes a maximum latency of 1 s for lists of one prefix',
+    '{ operations: { list pods: { maxLatency: 1s } } }',
+    ['PASS', 'latency-max:list:pods pass'],
+  ],
+  [
+    'passes a maximum latency of 5 ms for range requests, which excludes lists',
+    '{ operations: { range: { maxLatency: 5ms } } }',
+    ['PASS', 'latency-max:range pass'],
+  ],
+  [
+    'is inconclusive for a p99 threshold for lists, because there are too few',
+    '{ operations: { list: { maxP99: 1s } } }',
+    ['INCONCLUSIVE', 'latency-p99:list skip'],
+  ],
+])('a run whose 20 list requests take 900 ms, and whose other reads take 2 ms, %s', (_, thresholds, expected) =>
   expect(judge(thresholds)).toEqual(expected),
 );
 
 it.each([
-  ['{ operations: { put: { maxP99: 1s } } }', 'range pods, list pods'],
-  ['{ operations: { list: {} } }', 'maxP99'],
-  ['{ operations: {} }', 'operations'],
-])('the invalid per-operation thresholds %s are rejected', (thresholds, hint) =>
+  [
+    'name an operation that the workload does not have',
+    '{ operations: { put: { maxP99: 1s } } }',
+    'range pods, list pods',
+  ],
+  ['set no limit for an operation', '{ operations: { list: {} } }', 'maxP99'],
+  ['name no operation', '{ operations: {} }', 'operations'],
+])('a workload file is rejected if its per-operation thresholds %s', (_, thresholds, hint) =>
   expect(() => parse(thresholds)).toThrow(hint),
 );
 

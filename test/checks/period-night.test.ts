@@ -78,7 +78,7 @@ it.each<[string, Change, string]>([
   expect(summaryOf(judge(short(change)))).toBe(`WARNING: ${cause}`);
 });
 
-describe("the node's metrics are not reported as a cause", () => {
+describe('in the diagnosis of a past period, abnormal node_exporter metrics are not reported as a cause', () => {
   const also =
     (change: Change, more: Change): Change =>
     (member, minute) => ({ ...more(member, minute), ...change(member, minute) });
@@ -119,9 +119,9 @@ describe("the node's metrics are not reported as a cause", () => {
 });
 
 it.each([
-  [0.5, 'packet-loss cp2 likely'],
-  [0, 'cut-off cp2 confirmed'],
-])('a member with retransmits that has a leader in %d of the scrapes is diagnosed as %s', (hasLeader, cause) => {
+  ['with packet loss if it has a leader in half of the scrapes', 0.5, 'packet-loss cp2 likely'],
+  ['as partitioned if it never has a leader', 0, 'cut-off cp2 confirmed'],
+])('a member with TCP retransmits is diagnosed %s', (_, hasLeader, cause) => {
   expect(summaryOf(judge(short(incident({ hasLeader, nodeRetransmits: 200 }))))).toBe(`WARNING: ${cause}`);
 });
 
@@ -146,7 +146,7 @@ it('a period passes if slow scrapes delayed only two heartbeats', () => {
   expect(summaryOf(judge(short(change)))).toBe('PASS');
 });
 
-describe('a period is inconclusive', () => {
+describe('the check of a past period from Prometheus data is inconclusive', () => {
   const quiet = short(() => false);
 
   it.each<[string, PeriodEvidence]>([
@@ -217,9 +217,9 @@ it.each<[string, Change, string]>([
 });
 
 it.each([
-  [5, 'FAIL: member-down cp2 unknown'],
-  [0, 'INCONCLUSIVE'],
-])("with OpenShift's minimal profile and %i peer send failures per step, failed scrapes give %s", (count, summary) => {
+  ['is reported as down if its peers also fail to send to it', 5, 'FAIL: member-down cp2 unknown'],
+  ['makes the check inconclusive if its peers report no send failures', 0, 'INCONCLUSIVE'],
+])("with only the metrics of OpenShift's minimal profile, a member whose scrapes fail %s", (_, count, summary) => {
   const evidence = short((member, minute) => member === 1 && minute > 0 && { up: 0 });
   const peerSendFailures = evidence.members[1]!.series.up!.map((up) => (up === 0 ? count : 0));
   const members = evidence.members.map((member) => ({

@@ -51,7 +51,7 @@ function withSeries(evidence: PeriodEvidence, extra: (series: SeriesSet) => Seri
   return { ...evidence, members };
 }
 
-describe('recorded incidents', () => {
+describe('the diagnosis of faults that Prometheus recorded', () => {
   /** The hosts were overloaded, and only 55 s separate the faults. */
   const misses: Readonly<Record<string, readonly string[]>> = {
     'etcd-3.6 15': ['slow-link'],
@@ -60,7 +60,7 @@ describe('recorded incidents', () => {
   const cases = recordings.flatMap(({ evidence, ...rest }) => evidence.map((each) => ({ ...rest, evidence: each })));
 
   it.each(cases)(
-    'get the right cause, member and time: $name, $evidence.scrapeSeconds s',
+    'finds the cause, member and time of each, apart from known misses, in the recording $name with scrapes every $evidence.scrapeSeconds s',
     ({ name, truth, evidence }) => {
       const { wrong, spurious } = score(judge(evidence), truth);
       expect(
@@ -80,15 +80,18 @@ describe('the verdict for a past period', () => {
     ['partitioned-follower', 'cut-off'],
     ['full-partition', 'no-way-between'],
     ['full-quota', 'quota'],
-  ])('fails while %s persists, and warns when it is over', (fault, problem) => {
+  ])('is FAIL while the recorded fault "%s" persists, and WARNING when it is over', (fault, problem) => {
     const [during, after] = [judge(excerpt(fault, -25, 30)), judge(excerpt(fault))];
     expect([during.verdict, during.exitCode, problemsOf(during)]).toEqual(['FAIL', 1, [problem]]);
     expect([after.verdict, after.exitCode, problemsOf(after)]).toEqual(['WARNING', 0, [problem]]);
   });
 
-  it.each(['leader-transfer', 'rolling-restart', 'blocked-scrapes'])('passes despite %s', (fault) => {
-    expect(judge(excerpt(fault, -10)).verdict).toBe('PASS');
-  });
+  it.each(['leader-transfer', 'rolling-restart', 'blocked-scrapes'])(
+    'is PASS for the harmless recorded event "%s"',
+    (fault) => {
+      expect(judge(excerpt(fault, -10)).verdict).toBe('PASS');
+    },
+  );
 
   it('does not pass if Prometheus warns about partial results', () => {
     const answer = judge({ ...excerpt('leader-transfer', -10), warnings: ['store 1 is down'] });
@@ -112,12 +115,15 @@ it.each([
   ['killed-follower', 'member-down'],
   ['partitioned-leader', 'cut-off'],
   ['full-quota', 'quota'],
-])("the fault %s is found with only the metrics of OpenShift's minimal profile", (fault, problem) => {
-  const kept =
-    /^(up|scrapeSeconds|startTime|fsyncs|commits|roundTrips|databaseBytes|quotaBytes|hasLeader|isLeader|failed|rejected)/;
-  const evidence = mapSeries(excerpt(fault), (values, id) => (kept.test(id) ? values : null));
-  expect(problemsOf(judge(evidence))).toEqual([problem]);
-});
+])(
+  'the recorded fault "%s" is diagnosed as "%s" with only the metrics of OpenShift\'s minimal profile',
+  (fault, problem) => {
+    const kept =
+      /^(up|scrapeSeconds|startTime|fsyncs|commits|roundTrips|databaseBytes|quotaBytes|hasLeader|isLeader|failed|rejected)/;
+    const evidence = mapSeries(excerpt(fault), (values, id) => (kept.test(id) ? values : null));
+    expect(problemsOf(judge(evidence))).toEqual([problem]);
+  },
+);
 
 it.each<[string, string, (series: SeriesSet) => SeriesSet]>([
   [
@@ -126,9 +132,12 @@ it.each<[string, string, (series: SeriesSet) => SeriesSet]>([
     ({ up }) => ({ cpuPeriods: up!.map(() => 50), throttledPeriods: up!.map((share) => (share === 0 ? 49 : 0)) }),
   ],
   ['killed-follower', 'out-of-memory', ({ up }) => ({ wasOomKilled: up!.map(() => 1) })],
-])("the container's metrics reveal the cause of %s: %s", (fault, problem, extra) => {
-  expect(judge(withSeries(excerpt(fault), extra)).causes).toMatchObject([{ id: problem, confidence: 'confirmed' }]);
-});
+])(
+  'container metrics in Prometheus confirm that the recorded fault "%s" has the cause "%s"',
+  (fault, problem, extra) => {
+    expect(judge(withSeries(excerpt(fault), extra)).causes).toMatchObject([{ id: problem, confidence: 'confirmed' }]);
+  },
+);
 
 it('every occurrence of a problem that recurs 250 times is counted', () => {
   const once = excerpt('slow-disk');

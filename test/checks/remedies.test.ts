@@ -21,7 +21,7 @@ function cluster(...changes: readonly Partial<MemberEvidence>[]): ClusterEvidenc
   return { ...healthy, members };
 }
 
-describe('mayReplace', () => {
+describe('mayReplace, which decides whether a member can safely be replaced,', () => {
   it.each([
     { when: 'its data differ from those of the others', changes: [{}, {}, otherData], may: true },
     { when: 'it is down', changes: [{}, {}, away], may: true },
@@ -54,11 +54,23 @@ describe('the suggested bench fix command', () => {
   });
 
   it.each([
-    { when: 'one member is down', changes: [{}, {}, away], names: true },
-    { when: 'a learner is down', changes: [{}, {}, { ...away, isLearner: true }], names: false },
-    { when: 'another member has different data', changes: [{}, otherData, away], names: false },
-    { when: 'the other members are not a quorum', changes: [{}, away, away], names: false },
-  ])('offers a replacement when $when: $names', ({ changes, names }) => {
+    { when: 'offers to replace a voter that is down', changes: [{}, {}, away], names: true },
+    {
+      when: 'does not offer to replace a learner that is down',
+      changes: [{}, {}, { ...away, isLearner: true }],
+      names: false,
+    },
+    {
+      when: 'does not offer to replace a member that is down if another member has different data',
+      changes: [{}, otherData, away],
+      names: false,
+    },
+    {
+      when: 'does not offer to replace a member that is down if the others are not a quorum',
+      changes: [{}, away, away],
+      names: false,
+    },
+  ])('$when', ({ changes, names }) => {
     const evidence = cluster(...changes);
     const [line = ''] = withFix(guidedReplacement(evidence, evidence.members[2]!)).commands;
     expect(line.includes('bench fix replace infra3 --endpoints')).toBe(names);
@@ -176,13 +188,16 @@ it.each([
   ['linearizable reads hang at a follower', 'reads'],
   ['members follow two leaders', 'leader'],
   ['c does not answer, and the pages of metrics are off', 'members'],
-])('a symptom gets a next step and no repair: %s', (name, id) => {
-  const { evidence } = [...clusterCases, ...quorumCases, ...clientCases].find(({ what }) => what === name)!;
-  const { remedy, commands } = judgeCluster(evidence).findings.find((finding) => finding.id === id)!;
-  expect(remedy).toContain('bench check --log');
-  expect(remedy).not.toMatch(/restart|replace/i);
-  expect(commands).toEqual([]);
-});
+])(
+  'in the scenario "%s", whose cause is unknown, the remedy is to check the logs, not to restart or replace a member',
+  (name, id) => {
+    const { evidence } = [...clusterCases, ...quorumCases, ...clientCases].find(({ what }) => what === name)!;
+    const { remedy, commands } = judgeCluster(evidence).findings.find((finding) => finding.id === id)!;
+    expect(remedy).toContain('bench check --log');
+    expect(remedy).not.toMatch(/restart|replace/i);
+    expect(commands).toEqual([]);
+  },
+);
 
 it('the remedy for rejected requests mentions the transaction limit only if transactions were rejected', () => {
   const remedyFor = (name: string): string | null =>

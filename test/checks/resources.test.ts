@@ -86,45 +86,36 @@ function at(evidence: ClusterEvidence, change: Partial<MemberEvidence>, place = 
 }
 const hanging = at(down, { takesConnections: true });
 
+// prettier-ignore
 it.each<[string, ClusterEvidence, ResourceEvidence, string[][]]>([
-  ['nothing is wrong', healthy, calm, []],
-  ['a CPU quota slows round trips', slowTrips, quota(19), [['cpu-quota', 'round-trip']]],
-  ['a CPU quota slows fsyncs', fsyncs(60), quota(8), [['cpu-quota', 'wal-fsync-latency']]],
-  ['a CPU quota throttles nearly always', healthy, quota(19), [['cpu-quota']]],
-  ['a CPU quota throttles briefly', healthy, quota(6), []],
-  ['a CPU quota is never reached', fsyncs(60), quota(0), [['wal-fsync-latency']]],
-  ['a CPU quota throttled only before the check', fsyncs(60), quota(0, 100), [['wal-fsync-latency'], ['cpu-quota']]],
-  ['a neighbour takes the CPU', fsyncs(60), starved, [['cpu-contention', 'wal-fsync-latency']]],
-  ['CPU starvation causes no symptom', healthy, starved, []],
-  ['the host is merely busy', fsyncs(60), crowded, [['wal-fsync-latency']]],
-  ['the hypervisor takes the CPU', slowReads, cpu({ stealShare: 0.6 }), [['cpu-contention']]],
-  ['a starved member hangs', hanging, starved, [['cpu-contention', 'quorum-margin', 'members']]],
-  ['a neighbour saturates the disk', fsyncs(60), busyDisk, [['other-writers', 'wal-fsync-latency']]],
-  [
-    'a neighbour writes in bursts',
-    fsyncs(60),
-    disk({ ...busyDisk.disk, busyShare: 0.4 }),
-    [['other-writers', 'wal-fsync-latency']],
-  ],
-  ['a busy disk is fast', slowReads, busyDisk, []],
-  ['a disk is slow without other writers', fsyncs(60), disk({ busyShare: 1 }), [['wal-fsync-latency']]],
-  ['an I/O limit is reached', fsyncs(60), throttle(20), [['io-throttled', 'wal-fsync-latency']]],
-  ['I/O is far below its limit', fsyncs(60), throttle(2), [['wal-fsync-latency']]],
-  [
-    'a member thrashes at its memory limit',
-    slowReads,
-    memory({ majorFaultsPerSec: 90, limit: { ...limit, hits: 9 } }),
-    [['memory-pressure']],
-  ],
-  ['a member swaps', slowReads, memory({ majorFaultsPerSec: 90, swappedBytes: 100 * mib }), [['memory-pressure']]],
-  ['a member reads a cold database', slowReads, memory({ majorFaultsPerSec: 900 }), []],
-  ['the page cache fills its limit', slowReads, memory({ limit: { ...limit, hits: 900 } }), []],
-  ['a member was OOM-killed', healthy, memory({ limit: { ...limit, oomKills: 2 } }), [['memory-pressure']]],
-  ['a member has restarted after an OOM kill', healthy, { ...calm, kills }, [['memory-pressure']]],
-  ['another process was OOM-killed', healthy, memory({ anonymousBytes: mib, limit: { ...limit, oomKills: 2 } }), []],
-  ['few threads are left', healthy, threads({ limit: { file: 'pids.max', used: 19, max: 20 } }), [['thread-limit']]],
-  ['no inode is left', healthy, { ...calm, volumes: [{ ...volume, freeInodes: 0 }] }, [['few-inodes']]],
-])('the diagnosis links resource problems to their symptoms when %s', (_, evidence, resources, expected) => {
+  ['reports nothing when nothing is wrong', healthy, calm, []],
+  ['attributes slow peer round trips to CPU throttling', slowTrips, quota(19), [['cpu-quota', 'round-trip']]],
+  ['attributes slow fsyncs to CPU throttling', fsyncs(60), quota(8), [['cpu-quota', 'wal-fsync-latency']]],
+  ['reports nearly constant CPU throttling even without a symptom', healthy, quota(19), [['cpu-quota']]],
+  ['ignores brief CPU throttling without a symptom', healthy, quota(6), []],
+  ['does not attribute slow fsyncs to a CPU quota that is never reached', fsyncs(60), quota(0), [['wal-fsync-latency']]],
+  ['reports slow fsyncs separately from CPU throttling that happened only before the check', fsyncs(60), quota(0, 100), [['wal-fsync-latency'], ['cpu-quota']]],
+  ['attributes slow fsyncs to another process that takes the CPU', fsyncs(60), starved, [['cpu-contention', 'wal-fsync-latency']]],
+  ['ignores CPU starvation without a symptom', healthy, starved, []],
+  ['does not attribute slow fsyncs to a host that is merely busy', fsyncs(60), crowded, [['wal-fsync-latency']]],
+  ['reports CPU contention when reads are slow and CPU steal is high', slowReads, cpu({ stealShare: 0.6 }), [['cpu-contention']]],
+  ['attributes a hanging member to CPU starvation', hanging, starved, [['cpu-contention', 'quorum-margin', 'members']]],
+  ['attributes slow fsyncs to another process that saturates the disk', fsyncs(60), busyDisk, [['other-writers', 'wal-fsync-latency']]],
+  ['attributes slow fsyncs to another process that writes in bursts', fsyncs(60), disk({ ...busyDisk.disk, busyShare: 0.4 }), [['other-writers', 'wal-fsync-latency']]],
+  ['ignores a busy disk whose fsyncs are fast', slowReads, busyDisk, []],
+  ['reports only slow fsyncs when a busy disk has no other writers', fsyncs(60), disk({ busyShare: 1 }), [['wal-fsync-latency']]],
+  ['attributes slow fsyncs to an I/O limit that is reached', fsyncs(60), throttle(20), [['io-throttled', 'wal-fsync-latency']]],
+  ['does not attribute slow fsyncs to an I/O limit that is far from reached', fsyncs(60), throttle(2), [['wal-fsync-latency']]],
+  ['reports memory pressure when the member thrashes at its memory limit', slowReads, memory({ majorFaultsPerSec: 90, limit: { ...limit, hits: 9 } }), [['memory-pressure']]],
+  ['reports memory pressure when the member swaps', slowReads, memory({ majorFaultsPerSec: 90, swappedBytes: 100 * mib }), [['memory-pressure']]],
+  ['ignores page faults from reading a cold database', slowReads, memory({ majorFaultsPerSec: 900 }), []],
+  ['ignores a page cache that fills the memory limit', slowReads, memory({ limit: { ...limit, hits: 900 } }), []],
+  ['reports memory pressure when the member was OOM-killed', healthy, memory({ limit: { ...limit, oomKills: 2 } }), [['memory-pressure']]],
+  ['reports memory pressure when the member has restarted after an OOM kill', healthy, { ...calm, kills }, [['memory-pressure']]],
+  ['ignores the OOM kill of another process', healthy, memory({ anonymousBytes: mib, limit: { ...limit, oomKills: 2 } }), []],
+  ['reports a nearly exhausted thread limit', healthy, threads({ limit: { file: 'pids.max', used: 19, max: 20 } }), [['thread-limit']]],
+  ['reports a volume without free inodes', healthy, { ...calm, volumes: [{ ...volume, freeInodes: 0 }] }, [['few-inodes']]],
+])('the diagnosis of the resources of a member %s', (_, evidence, resources, expected) => {
   const { causes } = judgeCluster(at(evidence, { resources }));
   expect(causes.map(({ explains }) => explains)).toEqual(expected);
 });
@@ -170,11 +161,14 @@ it.each([
   ['/var/lib/etcd/member/snap/db', /^Do not restart/],
   ['/wal/0000000000000001-00000000000000a0.wal', /^Do not restart/],
   ['/var/log/etcd.log', /^Restart etcd/],
-])('a restart to release the deleted file %s is advised only if no data would be lost', (path, advice) => {
-  const consumers = [{ path, kind: 'deleted', amount: gib, holder: { name: 'etcd', pid: 7 } }] as const;
-  const shortage = { of: 'bytes', isExhausted: true } as const;
-  expect(describeShortage('infra2', { ...volume, consumers }, shortage).remedy).toMatch(advice);
-});
+])(
+  'if etcd holds the deleted file %s open on a full disk, a restart is advised only if no data would be lost',
+  (path, advice) => {
+    const consumers = [{ path, kind: 'deleted', amount: gib, holder: { name: 'etcd', pid: 7 } }] as const;
+    const shortage = { of: 'bytes', isExhausted: true } as const;
+    expect(describeShortage('infra2', { ...volume, consumers }, shortage).remedy).toMatch(advice);
+  },
+);
 
 const frozen = { resources: threads({ stuck: { on: 'freeze', wchan: null } }) };
 
@@ -207,12 +201,20 @@ describe('a member that does not respond', () => {
   };
   const reasonsOf = ({ causes }: ReturnType<typeof judgeCluster>) => causes[0]!.reasons?.map(({ id }) => id);
 
-  it.each<[string, ResourceEvidence]>([
-    ['paused', threads({ halt: { kind: 'stopped', file: null } })],
-    ['paused', threads({ halt: { kind: 'frozen', file: 'cgroup.freeze' }, stuck: { on: 'disk', wchan: null } })],
-    ['blocked', threads({ stuck: { on: 'freeze', wchan: null } })],
-    ['few-descriptors', { ...calm, descriptors: { open: 900, max: 1_024 } }],
-  ])('is diagnosed as %s from the state of its threads', (problem, resources) => {
+  it.each<[string, string, ResourceEvidence]>([
+    ['paused if its process is stopped', 'paused', threads({ halt: { kind: 'stopped', file: null } })],
+    [
+      'paused if its cgroup is frozen',
+      'paused',
+      threads({ halt: { kind: 'frozen', file: 'cgroup.freeze' }, stuck: { on: 'disk', wchan: null } }),
+    ],
+    ['blocked if it waits for a frozen file system', 'blocked', threads({ stuck: { on: 'freeze', wchan: null } })],
+    [
+      'short of file descriptors if it uses 900 of 1,024',
+      'few-descriptors',
+      { ...calm, descriptors: { open: 900, max: 1_024 } },
+    ],
+  ])('is diagnosed as %s', (_, problem, resources) => {
     expect(reasonsOf(judgeCluster(at(hanging, { resources })))).toEqual([problem]);
     const local = beside({ resources, startedAt: healthy.checkedAt });
     expect(reasonsOf(judgeSilence({ evidence: { ...silence, kind: 'timeout' }, ...local }))).toEqual([problem]);
@@ -224,25 +226,22 @@ describe('a member that does not respond', () => {
   });
 
   it.each([
-    [kills, ['out-of-memory']],
-    [null, undefined],
-  ])(
-    'is diagnosed as out of memory only with logged OOM kills (%j), not from its database size alone',
-    (logged, expected) => {
-      const local = beside({
-        exit: { kills: logged, podKills: 0, limit: { bytes: mib, file: 'etcd.yaml' }, databaseBytes: gib },
-      });
-      expect(reasonsOf(judgeCluster(down, undefined, null, local))).toEqual(expected);
-      expect(reasonsOf(judgeSilence({ evidence: { ...silence, kind: 'refused' }, ...local }))).toEqual(expected);
-    },
-  );
+    ['diagnosed as out of memory if OOM kills were logged', kills, ['out-of-memory']],
+    ['not diagnosed as out of memory merely because its database exceeds its memory limit', null, undefined],
+  ])('is %s', (_, logged, expected) => {
+    const local = beside({
+      exit: { kills: logged, podKills: 0, limit: { bytes: mib, file: 'etcd.yaml' }, databaseBytes: gib },
+    });
+    expect(reasonsOf(judgeCluster(down, undefined, null, local))).toEqual(expected);
+    expect(reasonsOf(judgeSilence({ evidence: { ...silence, kind: 'refused' }, ...local }))).toEqual(expected);
+  });
 
-  it.each<[Partial<VolumeEvidence>, string[] | undefined]>([
-    [{ freeBytes: mib }, ['disk-full']],
-    [{ freeInodes: 0 }, ['disk-full']],
-    [{ isReadOnly: true }, ['read-only-disk']],
-    [{ freeBytes: gib }, undefined],
-  ])('is explained by a full or read-only file system, given the volume state %j', (change, expected) => {
+  it.each<[string, Partial<VolumeEvidence>, string[] | undefined]>([
+    ['explained by a full disk if 1 MiB is free', { freeBytes: mib }, ['disk-full']],
+    ['explained by a full disk if no inode is free', { freeInodes: 0 }, ['disk-full']],
+    ['explained by a read-only file system', { isReadOnly: true }, ['read-only-disk']],
+    ['not explained by a full disk if 1 GiB is free', { freeBytes: gib }, undefined],
+  ])('is %s', (_, change, expected) => {
     const local = beside({ volumes: [{ ...volume, ...change }] });
     expect(reasonsOf(judgeCluster(down, undefined, null, local))).toEqual(expected);
     expect(reasonsOf(judgeSilence({ evidence: { ...silence, kind: 'refused' }, ...local }))).toEqual(expected);
@@ -259,9 +258,13 @@ it('a member is short of memory near its cgroup limit, or when the host has litt
 });
 
 it.each([
-  [calm, { followerId: expect.any(String) as string }],
-  [memory({ swappedBytes: 100 * mib, majorFaultsPerSec: 5_000 }), { obstacle: 'memory-pressure' }],
-])('no follow-up reads are planned while a member is swapping (case %#)', (resources, plan) => {
+  ['sent to a follower if the members have enough memory', calm, { followerId: expect.any(String) as string }],
+  [
+    'not sent while the members are swapping',
+    memory({ swappedBytes: 100 * mib, majorFaultsPerSec: 5_000 }),
+    { obstacle: 'memory-pressure' },
+  ],
+])('extra diagnostic reads are %s', (_, resources, plan) => {
   const members = healthy.members.map((member) => ({ ...member, resources }));
   expect(planFollowUps({ ...healthy, members }, { isSwitchedOff: false })).toMatchObject(plan);
 });
@@ -292,12 +295,16 @@ describe('a resource that could not be read', () => {
     return { meaning, finding: (id: string) => findings.find((each) => each.id === id) };
   };
 
-  it.each<[Partial<MemberEvidence>, string[]]>([
-    [{ resources: calm, unread: ['cpu', 'memory'] }, ['cpu-quota', 'memory-pressure']],
-    [{ resources: calm, unread: ['blkio', 'pids'] }, ['io-throttled', 'thread-limit']],
-    [{ resources: { ...calm, disk: null, volumes: [] }, unread: ['files'] }, ['few-inodes', 'other-writers']],
-    [{ unread: ['process'] }, ['cpu-quota', 'cpu-contention', 'few-inodes']],
-  ])('has its checks skipped, and the headline names the member (case %#)', (change, ids) => {
+  it.each<[string, Partial<MemberEvidence>, string[]]>([
+    ['the CPU and memory cgroups', { resources: calm, unread: ['cpu', 'memory'] }, ['cpu-quota', 'memory-pressure']],
+    ['the I/O and PID cgroups', { resources: calm, unread: ['blkio', 'pids'] }, ['io-throttled', 'thread-limit']],
+    [
+      'the file system of the member',
+      { resources: { ...calm, disk: null, volumes: [] }, unread: ['files'] },
+      ['few-inodes', 'other-writers'],
+    ],
+    ['the whole etcd process', { unread: ['process'] }, ['cpu-quota', 'cpu-contention', 'few-inodes']],
+  ])('has its checks skipped, and the headline names the member, if it is %s', (_, change, ids) => {
     const evidence = at(healthy, change);
     const { meaning, finding } = judged(evidence);
     expect(ids.map((id) => finding(id)?.status)).toEqual(ids.map(() => 'skip'));
@@ -326,11 +333,11 @@ describe('CPU pressure below the threshold for starvation', () => {
   const pressed: ResourceEvidence = { ...cpu({ delayMs: 3 }), pressure: { cpu: { of: 'host', share: 0.8 } } };
 
   it.each<[string, Partial<MemberEvidence>, boolean]>([
-    ['an idle host', { resources: calm }, true],
-    ['a host under pressure', { resources: pressed }, false],
-    ['a busy host without PSI', { resources: crowded }, false],
-    ['a host that was not measured', {}, false],
-  ])('is ruled out as a cause only if the host was measured as idle: %s', (_, change, expected) => {
+    ['ruled out as the cause of slow applies on an idle host', { resources: calm }, true],
+    ['not ruled out as the cause of slow applies if PSI shows pressure', { resources: pressed }, false],
+    ['not ruled out as the cause of slow applies on a busy host without PSI', { resources: crowded }, false],
+    ['not ruled out as the cause of slow applies on a host that was not measured', {}, false],
+  ])('is %s', (_, change, expected) => {
     const scrapes = [0, 50].map((count, i) => ({ atMs: i * 1e3, text: `etcd_server_slow_apply_total ${count}\n` }));
     const [cause] = judgeCluster(at(fsyncs(1), { scrapes, ...change })).causes;
     expect(cause!.ruledOut!.some(({ trouble }) => trouble === 'cpu')).toBe(expected);

@@ -35,7 +35,7 @@ function clusterWith(series: readonly Series[], change: Partial<MemberEvidence> 
 const causesOf = (evidence: ClusterEvidence): readonly string[] =>
   checkDocument(judgeCluster(evidence)).causes.map(({ id, trouble }) => `${id} ${trouble}`);
 
-describe('the gRPC counters show a cause', () => {
+describe("the check of a member's request metrics names a specific cause", () => {
   it.each<readonly [string, readonly Series[], string]>([
     ['reads of compacted revisions', [handled('Range', 'OutOfRange', 8)], 'compacted-revision'],
     [
@@ -58,7 +58,7 @@ describe('the gRPC counters show a cause', () => {
   });
 });
 
-describe('the gRPC counters show only a symptom', () => {
+describe("the check of a member's request metrics reports a symptom with an unknown cause", () => {
   it.each<readonly [string, readonly Series[], string]>([
     ['timeouts', [handled('Txn', 'Unavailable', 6), handled('Txn', 'OK', 60)], 'failing-requests'],
     ['clients that give up', [handled('Range', 'Canceled', 10), handled('Range', 'OK', 10)], 'failing-requests'],
@@ -88,7 +88,7 @@ describe('the gRPC counters show only a symptom', () => {
   });
 });
 
-describe('the gRPC counters show no problem', () => {
+describe("the check of a member's request metrics reports no problem", () => {
   it.each<readonly [string, readonly Series[]]>([
     ['streams that end', [handled('Watch', 'Unavailable', 90), handled('LeaseKeepAlive', 'Canceled', 90)]],
     ['open streams and held locks', [started('Watch', 500), started('Lock', 20), handled('Lock', 'Canceled', 9)]],
@@ -149,10 +149,10 @@ describe('when the gRPC counters miss the requests of a listener', () => {
 });
 
 it.each([
-  [0, false],
-  [1, true],
-  [2, true],
-])('etcd_network_active_peers %i means connected: %s', (value, expected) => {
+  ['disconnected if etcd_network_active_peers is 0', 0, false],
+  ['connected if etcd_network_active_peers is 1', 1, true],
+  ['connected if etcd_network_active_peers is 2', 2, true],
+])('a peer counts as %s', (_, value, expected) => {
   expect(isConnected(parseExposition(`etcd_network_active_peers{Remote="a2"} ${value}\n`), 'a2')).toBe(expected);
 });
 
@@ -162,9 +162,9 @@ it('logins are skipped, not passed, where the gRPC counters miss requests', () =
 });
 
 it.each([
-  [0, ['history-kept no-compaction']],
-  [1, []],
-])('denied compactions are a cause unless other compactions succeed (%i succeeded)', (accepted, causes) => {
+  ['reported as missing compaction if none has succeeded', 0, ['history-kept no-compaction']],
+  ['not reported if another compaction has succeeded', 1, []],
+])('compactions that fail with PermissionDenied are %s', (_, accepted, causes) => {
   const series = [handled('Compact', 'PermissionDenied', 0, 12), handled('Compact', 'OK', 0, accepted)];
   const later = { ...healthy.members[0]!.later!, revision: 900_000 };
   expect(causesOf(clusterWith(series, { later }))).toEqual(causes);
@@ -199,16 +199,20 @@ describe('in a 6 s sample of the metrics', () => {
     ['ignores short watches that a scrape shows as open', [...watches(30, 30), users, watchers(0, 3)], null],
     ['ignores short watches that each get an event', [...watches(30, 60), users, events(30)], null],
     ['ignores the progress notifications of an API server', [...watches(6, 80), watchers(60, 60)], null],
-    ['etcdctl endpoint health', [handled('Range', 'PermissionDenied', 6), handled('Alarm', 'OK', 6)], null],
+    [
+      'ignores the denied reads of etcdctl endpoint health',
+      [handled('Range', 'PermissionDenied', 6), handled('Alarm', 'OK', 6)],
+      null,
+    ],
   ])('the check %s', (_, series, trouble) => {
     expect(causesOf(sampled(series))).toEqual(trouble === null ? [] : [`rejected-requests ${trouble}`]);
   });
 });
 
 it.each([
-  [999, 0],
-  [60_000, 1],
-])('%i slow applies since startup get %i notes', (count, notes) => {
+  ['999 slow applies since startup add no note to the cluster report', 999, 0],
+  ['60,000 slow applies since startup add one note to the cluster report', 60_000, 1],
+])('%s', (_, count, notes) => {
   const verdict = judgeCluster(clusterWith([['etcd_server_slow_apply_total', count, count]]));
   expect(verdict.notes).toHaveLength(judgeCluster(healthy).notes.length + notes);
 });

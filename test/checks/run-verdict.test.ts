@@ -21,7 +21,7 @@ const overloaded = { service: histogram(6000, 500) };
 const cutByUser: Partial<RoundResult> = { earlyEnd: { reason: 'bound-used-up', words: '--max-bytes was used up' } };
 
 describe('the verdict of a run', () => {
-  it.each(verdictCases)('for $what is $verdict', ({ changes, verdict }) => {
+  it.each(verdictCases)('is $verdict in the simulated scenario $what', ({ changes, verdict }) => {
     expect(documentOf(run(changes))).toMatchObject({ verdict, exitCode: exitCodes[verdict] });
   });
 
@@ -55,7 +55,7 @@ describe('the verdict of a run', () => {
       where: 'data on tmpfs, so no disk was tested',
     },
     { shares: false, storage: null, where: null },
-  ])('says where the data was stored: $where', ({ shares, storage, where }) => {
+  ])('describes where the data was stored as $where (null if the storage is unknown)', ({ shares, storage, where }) => {
     const judged = documentOf(run({ target: { sharesHost: shares, storage } }));
     expect(judged.targets[0]!.parts).toMatchObject({ where });
   });
@@ -66,7 +66,7 @@ describe('the verdict of a run', () => {
     { words: ['INCONCLUSIVE', 'PASS'], exitCode: 4 },
     { words: ['INCONCLUSIVE', 'FAIL'], exitCode: 1 },
     { words: ['INVALID', 'CLEANUP FAILED'], exitCode: 5 },
-  ])('has, for targets that are $words, the exit code $exitCode', ({ words, exitCode }) => {
+  ])('with two targets whose verdicts are $words has the exit code $exitCode', ({ words, exitCode }) => {
     const thresholds = { maxLatencyMs: 500, maxP99Ms: 400 };
     const by: Readonly<Record<string, Changes>> = {
       PASS: { thresholds },
@@ -103,11 +103,14 @@ describe('the verdict of a run', () => {
 });
 
 describe('the checks of a run', () => {
-  it.each(checkCases)('$id $what has the status $status', ({ id, changes, status }) => {
-    const finding = documentOf(run(changes)).targets[0]!.findings.find((each) => each.id === id);
-    expect(finding).toMatchObject({ status });
-    if (status === 'warn' || status === 'fail') expect(finding!.remedy).not.toBeNull();
-  });
+  it.each(checkCases)(
+    'give the check $id the status $status in the simulated scenario $what',
+    ({ id, changes, status }) => {
+      const finding = documentOf(run(changes)).targets[0]!.findings.find((each) => each.id === id);
+      expect(finding).toMatchObject({ status });
+      if (status === 'warn' || status === 'fail') expect(finding!.remedy).not.toBeNull();
+    },
+  );
 
   it('each say why they matter and name the source of their limit, as do thresholds', () => {
     const { findings } = documentOf(run({ thresholds: { maxP99Ms: 9, maxErrorFraction: 0 } })).targets[0]!;
@@ -179,10 +182,10 @@ describe('the suggested next command', () => {
       changes: { round: { prefix: "/it's/", cleanup: { keysRemoved: 0, keysLeft: 9, tookMs: 1, error: null } } },
       next: `env ETCDCTL_ENDPOINTS=http://127.0.0.1:23790 etcdctl del --prefix '/it'\\''s/'`,
     },
-  ])('fits the outcome: $what', ({ changes, next }) => expect(documentOf(run(changes)).next).toBe(next));
+  ])('after a run follows the rule $what', ({ changes, next }) => expect(documentOf(run(changes)).next).toBe(next));
 });
 
-describe('the suggested next command is usable', () => {
+describe('the command that is suggested after a run', () => {
   const nextOf = (changes: Changes, command: readonly string[], workload: Partial<Workload> = {}): string | null => {
     const base = run(changes);
     return documentOf({ ...base, command: ['bench', ...command], workload: { ...base.workload, ...workload } }).next;
@@ -194,67 +197,67 @@ describe('the suggested next command is usable', () => {
 
   it.each<{ what: string; changes: Changes; workload?: Partial<Workload>; command: string; next: string | null }>([
     {
-      what: 'a request count, which a longer duration would not raise',
+      what: 'raises the request count, not the duration, if a counted phase had too few samples',
       changes: tooFew,
       workload: { phases: counted },
       command: 'run w.yaml --set phases.0.count=500 --out o',
       next: "bench run w.yaml --out o --set 'phases[0].count=1200'",
     },
     {
-      what: 'a request count, and a duration that may end the phase first',
+      what: 'raises both the request count and the duration if either may end the phase too early',
       changes: tooFew,
       workload: { phases: [phases[0]!, { ...counted[0]!, durationMs: 60_000 }] },
       command: 'run w.yaml',
       next: "bench run w.yaml --set 'phases[1].count=1200' --set 'phases[1].duration=144s'",
     },
     {
-      what: 'a count that would take more than an hour',
+      what: 'is omitted if enough requests for the threshold would take more than an hour',
       changes: { ...tooFew, phase: { completed: 5, latency: histogram(5, 2) } },
       workload: { phases: [{ ...counted[0]!, count: 5 }] },
       command: 'run w.yaml',
       next: null,
     },
     {
-      what: 'a --max-bytes limit that would end the run early again',
+      what: 'is omitted if --max-bytes would end the run early again',
       changes: { ...tooFew, round: cutByUser },
       command: 'run w.yaml',
       next: null,
     },
     {
-      what: 'a required duration of more than an hour',
+      what: 'is omitted if a long enough duration would exceed an hour',
       changes: { ...tooFew, phase: { completed: 5, latency: histogram(5, 2) } },
       command: 'run w.yaml',
       next: null,
     },
     {
-      what: 'a --set that would override --rate',
+      what: 'drops the --set options that would override the suggested --rate',
       changes: slowest,
       command: 'run w.yaml --set phases[1].arrival.rate=100 --set=phases[1].arrival.rate.to=9 --set values.size=1',
       next: 'bench run w.yaml --set values.size=1 --rate 80',
     },
     {
-      what: 'a --set for the warm-up phase',
+      what: 'keeps a --set for the rate of the warm-up phase',
       changes: slowest,
       command: 'run w.yaml --set=phases[0].arrival.rate=9',
       next: "bench run w.yaml '--set=phases[0].arrival.rate=9' --rate 80",
     },
     {
-      what: 'a --set for the whole arrival section',
+      what: 'is omitted if a --set for the whole arrival section would override --rate',
       changes: slowest,
       command: 'run w.yaml --set phases[1].arrival={rate:9}',
       next: null,
     },
     {
-      what: 'a minimum rate in percent',
+      what: 'lowers --rate even if the workload has a minimum rate in percent',
       changes: { ...slowest, thresholds: { maxP50Ms: 1, minRateFraction: 0.9 } },
       command: 'run w.yaml',
       next: 'bench run w.yaml --rate 80',
     },
-  ])('for a workload with $what', ({ changes, workload, command, next }) =>
+  ])('$what', ({ changes, workload, command, next }) =>
     expect(nextOf(changes, command.split(' '), workload)).toBe(next),
   );
 
-  it('and does not rerun a workload that was read from standard input', () => {
+  it('never reruns a workload that was read from standard input', () => {
     const ran = (changes: Changes): RunResult => ({ ...run(changes), workloadFile: '-' });
     for (const changes of [slowest, tooFew, {}]) expect(documentOf(ran(changes)).next).toBeNull();
     expect(documentOf({ ...ran({}), interrupted: 'SIGINT' }).next).toBeNull();
@@ -263,7 +266,7 @@ describe('the suggested next command is usable', () => {
     expect(documentOf(ran({ round: left })).next).toBe(removal);
   });
 
-  it('with several phases, because --duration applies to each phase', () => {
+  it('divides the needed duration among several phases, because --duration applies to each phase', () => {
     const base = run(tooFew);
     const [round] = base.rounds;
     const [phase] = round!.phases;
@@ -278,7 +281,7 @@ describe('the suggested next command is usable', () => {
     { load: 'l', next: 'xl' },
     { load: 'xl', next: 'put-max' },
   ])(
-    'after the workload $load and names the next heavier one, unless the user changed the workload',
+    'of the workload $load runs the heavier workload $next, unless the user changed the workload',
     async ({ load, next }) => {
       const workload = await readWorkload(load);
       const base = { ...run({}), workloadFile: load, command: ['bench', 'run', load] };
@@ -297,9 +300,9 @@ describe('the result lines in the format of etcdctl check perf', () => {
   });
 
   it.each<{ what: string; changes: Changes; lines: readonly string[] }>([
-    { what: 'without a rate', changes: { thresholds: { maxLatencyMs: 5 } }, lines: [] },
+    { what: 'omitted if the workload has no minimum rate', changes: { thresholds: { maxLatencyMs: 5 } }, lines: [] },
     {
-      what: 'PASS, judged by service time',
+      what: 'all PASS if the service time is good, even if the total latency is high',
       changes: { thresholds: { minRatePerSec: 90 }, phase: slow },
       lines: [
         'PASS: Throughput is 101 writes/s',
@@ -309,7 +312,7 @@ describe('the result lines in the format of etcdctl check perf', () => {
       ],
     },
     {
-      what: 'FAIL in every line',
+      what: 'all failures if errors, throughput, slowest request and standard deviation miss their limits',
       changes: {
         thresholds: { minRatePerSec: 150 },
         phase: { errors: { Unavailable: 2 }, service: histogram(100, 1, 4000) },
@@ -323,7 +326,7 @@ describe('the result lines in the format of etcdctl check perf', () => {
         'FAIL',
       ],
     },
-  ])('are correct for the case: $what', ({ changes, lines }) => {
+  ])('are $what', ({ changes, lines }) => {
     const said = documentOf(run(changes)).targets[0]!.oldTool;
     const rounded = (line: string): string => line.replace(/0\.39\d+s/, '0.397900s');
     expect(said.map(rounded)).toEqual(lines);

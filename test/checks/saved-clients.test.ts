@@ -34,14 +34,14 @@ const healthy: Partial<SavedEvidence> = {
   etcdctl: [{ kind: 'health', endpoint: '10.0.0.5:2379', isHealthy: true, tookMs: 5, error: null, file: 0 }],
 };
 
-describe('clientContribution', () => {
+describe('the diagnosis of client errors in saved files', () => {
   it.each([
     [`${refused}\n${quota}`, 'quota', 'confirmed'],
     ['Error: dial tcp: lookup etcd-0.db on 10.96.0.10:53: no such host', 'unknown-name', 'confirmed'],
     [refused, 'no-listener', 'unknown'],
     ['Error: context deadline exceeded', 'no-answer', 'unknown'],
     ['ERROR etcd did something new', 'wrapper-error', 'unknown'],
-  ])('diagnoses %j', (text, trouble, confidence) => {
+  ])('maps the text %j to the problem "%s", with the confidence "%s"', (text, trouble, confidence) => {
     expect(diagnosed(inputOf(text)).causes).toMatchObject([{ trouble, confidence }]);
   });
 
@@ -69,7 +69,7 @@ describe('clientContribution', () => {
   });
 });
 
-describe('missingEvidence', () => {
+describe('the advice on collecting missing evidence', () => {
   it('asks for the log of a member that is down, unless the given log shows why', () => {
     const input = { ...inputOf(''), story: { members: [{ name: 'infra2' }] } } as unknown as SavedInput;
     const down = { id: 'members', trouble: 'member-down', members: ['infra2'], confidence: 'confirmed' };
@@ -91,7 +91,7 @@ describe('missingEvidence', () => {
     [`[talos] ${refusedAt('10.0.0.5:2379')}`, 'talosctl -n 10.0.0.5 logs etcd', false],
     [`EtcdMembersDegraded: ${refused}`, 'oc -n openshift-etcd logs', false],
     [refusedAt('db-etcd-1.db-etcd-headless.prod.svc.cluster.local:2379'), 'kubectl -n prod logs db-etcd-1 ', false],
-  ])('after the error %j suggests %j', (text, command, hasShell) => {
+  ])('after the client error %j suggests a command that contains %j', (text, command, hasShell) => {
     const commands = commandsFor(inputOf(text));
     expect(commands.join('\n')).toContain(command);
     expect(commands[0] === 'sudo bench check --endpoints local').toBe(hasShell);

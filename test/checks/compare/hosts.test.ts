@@ -65,18 +65,33 @@ it('the host comparison does not blame the disk alone for fsyncs that are slow o
 });
 
 it.each([
-  ['a symptom', 'member-silent', /h2/, 'network', /^h2 is the weakest host: its network links need[^;]*$/],
-  ['a symptom that no measurement explains', 'member-silent', /none/, 'unknown', /^$/],
-  ['a resource', 'wal-fsync-latency', /h2/, 'disk', /^$/],
-])(
-  'the host comparison names the weak host and its resource when the diagnosis found %s',
-  (_, id, narrowLinks, resource, expected) => {
-    const placement = withLinks(narrowLinks, { large: { ...survey.links[0]!.large!, ms: 500 } });
-    const { weak, warnings } = compareHosts(withSurvey(placement), false, { id, hosts: ['h2'], words: 'the cause' })!;
-    expect(weak).toMatchObject([{ host: 'h2', resource }]);
-    expect(warnings.join('; ')).toMatch(expected);
-  },
-);
+  [
+    'and blames its network, if the diagnosis found h2 unresponsive and its links are slow',
+    'member-silent',
+    /h2/,
+    'network',
+    /^h2 is the weakest host: its network links need[^;]*$/,
+  ],
+  [
+    'with an unknown resource, if the diagnosis found h2 unresponsive and its links are normal',
+    'member-silent',
+    /none/,
+    'unknown',
+    /^$/,
+  ],
+  [
+    'and blames its disk, if the diagnosis found slow WAL fsyncs on h2, although its links are slow too',
+    'wal-fsync-latency',
+    /h2/,
+    'disk',
+    /^$/,
+  ],
+])('the host comparison names h2 as the weak host, %s', (_, id, narrowLinks, resource, expected) => {
+  const placement = withLinks(narrowLinks, { large: { ...survey.links[0]!.large!, ms: 500 } });
+  const { weak, warnings } = compareHosts(withSurvey(placement), false, { id, hosts: ['h2'], words: 'the cause' })!;
+  expect(weak).toMatchObject([{ host: 'h2', resource }]);
+  expect(warnings.join('; ')).toMatch(expected);
+});
 
 it('a distant host raises the quorum round-trip time only while it is, or may be, the leader', () => {
   const distant = withLinks(/h2/, { roundTripMs: 20 });

@@ -38,12 +38,19 @@ it.each([
     labels: ['etcd 3.7.1', 'etcd 3.7.1 (3 members)'],
   },
   { typed: ['etcd', 'etcd:3'], versions: ['3.7.1', '3.7.1'], labels: ['etcd', 'etcd:3'] },
-])('the targets $typed with the versions $versions are labelled $labels', ({ typed, versions, labels }) => {
-  const [round] = usual.rounds;
-  const targets = typed.map((name) => ({ ...usual.targets[0]!, name }));
-  const rounds = typed.map((target, i) => ({ ...round!, target, server: { ...round!.server, version: versions[i]! } }));
-  expect(targetLabels({ targets, rounds })).toEqual(labels);
-});
+])(
+  'a report labels the compared targets $typed, which run the versions $versions, as $labels',
+  ({ typed, versions, labels }) => {
+    const [round] = usual.rounds;
+    const targets = typed.map((name) => ({ ...usual.targets[0]!, name }));
+    const rounds = typed.map((target, i) => ({
+      ...round!,
+      target,
+      server: { ...round!.server, version: versions[i]! },
+    }));
+    expect(targetLabels({ targets, rounds })).toEqual(labels);
+  },
+);
 
 it('the text labels targets by version, JSON and metrics keep the typed names, and a disk warning is not the advice', async () => {
   const result = inTurns(withServer(usual, { fsyncMs: 30 }), withServer(slow, { fsyncMs: 30, cpuUs: 120 }));
@@ -65,14 +72,26 @@ it('the text labels targets by version, JSON and metrics keep the typed names, a
 
 it.each([
   {
-    what: 'worse because of slower fsyncs',
+    what: 'points to WAL fsyncs if the second target is worse and its fsyncs are slower',
     after: withServer(slow, { fsyncMs: 30 }),
     remedy: /^etcd 3.7.1 waits longer for WAL fsync/,
   },
-  { what: 'worse for no known reason', after: slow, remedy: /^to find out why etcd 3.7.1 is worse/ },
-  { what: 'better', after: roundsAt([2, 2, 2.01]), remedy: /^etcd 3.7.1 is better on this workload/ },
-  { what: 'no different', after: roundsAt([1.01, 1, 1]), remedy: /no reason to prefer either/ },
-])('the advice after a comparison of two targets fits a second target that is $what', ({ after, remedy }) => {
+  {
+    what: 'says how to find the reason if the second target is worse for no known reason',
+    after: slow,
+    remedy: /^to find out why etcd 3.7.1 is worse/,
+  },
+  {
+    what: 'says that the second target is better if it has twice the throughput',
+    after: roundsAt([2, 2, 2.01]),
+    remedy: /^etcd 3.7.1 is better on this workload/,
+  },
+  {
+    what: 'prefers neither target if their throughput is the same',
+    after: roundsAt([1.01, 1, 1]),
+    remedy: /no reason to prefer either/,
+  },
+])('the advice after a comparison of two targets $what', ({ after, remedy }) => {
   expect(judgeRun(inTurns(usual, after)).remedy).toMatch(remedy);
 });
 

@@ -48,7 +48,7 @@ describe('in 1,000 simulated comparisons with --fail-if-worse 10 %', () => {
     { figure: 'rate', ratio: 0.9, noise: 0.02 },
     { figure: 'p99', ratio: 1.1, noise: 0.43 },
   ] as const)(
-    'a loss of exactly 10 % is called worse in at most 1 of 100: $figure, noise $noise',
+    'a regression of exactly 10 percent in $figure is called worse in at most 1 of 100 comparisons, at a relative noise of $noise',
     ({ figure, ratio, noise }) => {
       const { worse, same, better } = count(ruleOf(figure), ratio, noise, 60);
       expect(worse).toBeLessThanOrEqual(10);
@@ -56,7 +56,7 @@ describe('in 1,000 simulated comparisons with --fail-if-worse 10 %', () => {
     },
   );
 
-  it('a plain 95 % interval, checked after each pair, would call that loss worse far too often', () => {
+  it('a plain 95 % confidence interval, checked after each pair of rounds, would call a regression of exactly 10 % worse in more than 1 of 10', () => {
     const repeated: Rule = (ratios) =>
       (pairedRatio(ratios.map((r) => [r, 1]))?.high ?? 1) < 0.9 ? 'worse' : 'unclear';
     expect(count(repeated, 0.9, 0.15, 45).worse).toBeGreaterThan(100);
@@ -66,7 +66,7 @@ describe('in 1,000 simulated comparisons with --fail-if-worse 10 %', () => {
     { figure: 'rate', ratio: 0.8 },
     { figure: 'p99', ratio: 1 / 0.8 },
   ] as const)(
-    'a loss of 20 % is detected within 45 pairs in 95 of 100, at a noise of 0.15: $figure',
+    'a slowdown of 20 percent, measured by $figure, is detected within 45 pairs of rounds in 95 of 100 comparisons, at a relative noise of 0.15',
     ({ figure, ratio }) => {
       expect(count(ruleOf(figure), ratio, 0.15, 45).worse).toBeGreaterThanOrEqual(950);
     },
@@ -83,7 +83,7 @@ describe('in 1,000 simulated comparisons with --fail-if-worse 10 %', () => {
     expect(count(ruleOf('rate'), 2, 0.15, 45).better).toBe(1_000);
   });
 
-  it('the result is mostly inconclusive at a noise of 0.6', () => {
+  it('a slowdown of 20 % is mostly inconclusive at a relative noise of 0.6', () => {
     expect(count(ruleOf('rate'), 0.8, 0.6, 45)).toSatisfy(({ unclear }: Record<Outcome, number>) => unclear > 900);
   });
 });

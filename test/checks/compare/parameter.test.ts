@@ -40,7 +40,7 @@ it.each([
     ],
   },
 ])(
-  'a search over $parameter.name reports the highest sustained value, and what limits it',
+  'a capacity search over the workload parameter $parameter.name reports the highest sustained value, and why a higher value failed',
   ({ parameter, probes, found, says }) => {
     const goal = { p99Ms: 100, errorFraction: 0.01, probeMs: 20_000 };
     const search = { goal, parameter, probes: [...probes, tried(found, { confirms: true })] };
@@ -56,37 +56,42 @@ const othersTook = 'other processes used 1 of 2 cores';
 
 it.each([
   {
+    what: 'no if a full run at 1,000 nodes failed',
     probes: [tried(800, whole), tried(1000, { ...whole, ...tooMuch })],
     verdict: 'PASS',
     answer: 'no',
     says: 'no; the highest load sustained for 1 minute was 800 nodes',
   },
   {
+    what: 'not sure if the run at 1,000 nodes failed while other processes used the CPU',
     probes: [tried(800, whole), tried(1000, { ...whole, ...tooMuch, othersTook })],
     verdict: 'PASS',
     answer: 'unsure',
     says: 'not sure; the highest load sustained for 1 minute was 800 nodes',
   },
   {
+    what: 'not sure if the run at 1,000 nodes failed only because requests were sent late',
     probes: [tried(900, whole), tried(1000, { ...whole, ...tooMuch, wasOnlyLate: true })],
     verdict: 'PASS',
     answer: 'unsure',
     says: 'not sure; the highest load sustained for 1 minute was 900 nodes',
   },
   {
+    what: 'yes, without headroom, if 1,000 nodes passed and 1,100 failed',
     probes: [tried(1000, whole), tried(1100, { ...whole, ...tooMuch })],
     verdict: 'PASS',
     answer: 'yes',
     says: 'yes, sustained for 1 minute, but the search did not show that a higher load passes',
   },
   {
+    what: 'not sure if only a short trial passed, and no full run',
     probes: [tried(4000), tried(3600, { ...whole, ...tooMuch })],
     verdict: 'INCONCLUSIVE',
     answer: 'unsure',
     says: 'not sure; no full run passed',
   },
 ])(
-  'a search over nodes answers whether the server sustains 1,000 nodes: $says',
+  'asked whether the server sustains 1,000 Kubernetes nodes, a capacity search answers $what',
   ({ probes, verdict, answer, says }) => {
     const goal = { p99Ms: 100, errorFraction: 0.01, probeMs: 20_000 };
     const judged = judgeRun({

@@ -49,7 +49,7 @@ it.each([
     tone: 'unsure',
     says: 'may have regressed',
   },
-])('the history page for $what has the verdict style $tone', ({ factors, tone, says }) => {
+])('the HTML page of a run history with $what says $says, and is styled as $tone', ({ factors, tone, says }) => {
   const series = seriesOf(factors.flatMap((factor, i) => runOn(i + 1, factor)));
   const answer = historyAnswer(series);
   expect(answer.meaning).toContain(says);

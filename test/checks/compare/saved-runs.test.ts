@@ -78,39 +78,54 @@ describe('--fail-if-worse 10% on saved runs', () => {
   const refusing = runOf((phase) => ({ ...phase, completed: 0, errors: { Unavailable: 100 } }));
   it.each([
     {
-      what: 'clearly slower',
+      what: '1 if the later run is 30 percent slower',
       runs: [usual, slow],
       exitCode: 1,
       words: /^after is worse by more than 10 %: .*0\.6\d* to/,
     },
-    { what: 'about the same', runs: [usual, faster([1.02, 1.03, 1.01])], exitCode: 0, words: /^after is not worse by/ },
     {
-      what: 'rounds that vary widely',
+      what: '0 if the later run is about as fast',
+      runs: [usual, faster([1.02, 1.03, 1.01])],
+      exitCode: 0,
+      words: /^after is not worse by/,
+    },
+    {
+      what: '4 (inconclusive) if the rounds of the later run vary widely',
       runs: [usual, faster([1.2, 0.7, 0.9])],
       exitCode: 4,
       words: /^it is unclear whether .*: .* to .* times$/,
     },
     {
-      what: 'faster, while other processes were busy',
+      what: '0 if the later run is faster despite CPU steal',
       runs: [usual, disturbed(faster([2, 2, 2.01]))],
       exitCode: 0,
       words: /not worse/,
     },
     {
-      what: 'slower, while other processes were busy',
+      what: '4 (inconclusive) if the later run is slower, but had CPU steal',
       runs: [usual, disturbed(slow)],
       exitCode: 4,
       words: /during after, .*30 %/,
     },
     {
-      what: 'slower than a baseline that other processes disturbed',
+      what: '1 if the later run is slower than a baseline that had CPU steal',
       runs: [disturbed(usual), slow],
       exitCode: 1,
       words: /^after is worse/,
     },
-    { what: 'no request served', runs: [usual, refusing], exitCode: 1, words: /100 % of its requests failed/ },
-    { what: 'failed requests', runs: [usual, failing], exitCode: 1, words: /50 % of its requests failed/ },
-  ])('for the case "$what" exits with $exitCode', ({ runs: [before, after], exitCode, words }) => {
+    {
+      what: '1 if the later run served no request',
+      runs: [usual, refusing],
+      exitCode: 1,
+      words: /100 % of its requests failed/,
+    },
+    {
+      what: '1 if half of the requests of the later run failed',
+      runs: [usual, failing],
+      exitCode: 1,
+      words: /50 % of its requests failed/,
+    },
+  ])('exits with $what', ({ runs: [before, after], exitCode, words }) => {
     const result = compared(before!, after!, 0.1);
     const verdict = judgeRun(result);
     expect(verdict).toMatchObject({ exitCode, meaning: expect.stringMatching(words) as unknown });
@@ -133,26 +148,31 @@ describe('--fail-if-worse 10% on saved runs', () => {
   });
 });
 
-describe('when every round of one run is worse than every round of the other', () => {
-  it('five rounds each are conclusive, even with an outlier', () => {
+describe('when the rounds of two saved runs are compared', () => {
+  it('five rounds each are conclusive if every later round is worse, even with an outlier', () => {
     const verdict = judgeRun(compared(roundsAt([1, 1.05, 0.95, 1.1, 1]), roundsAt([0.8, 0.75, 0.8, 0.1, 0.7]), 0.1));
     expect(verdict).toMatchObject({ exitCode: 1, recommendation: { outcome: 'worse' } });
   });
 
   it.each([
-    { what: 'rounds that are all equal', was: [9, 9, 9, 9, 9], is: [6, 6, 6, 6, 6], differ: true },
     {
-      what: 'one outlier round in the earlier run',
+      what: 'differ if every round measures 9 in the first run and 6 in the second',
+      was: [9, 9, 9, 9, 9],
+      is: [6, 6, 6, 6, 6],
+      differ: true,
+    },
+    {
+      what: 'do not differ if only one outlier round of the earlier run is slower',
       was: [39, 18, 39, 39, 39],
       is: [39, 39, 38, 39, 38],
       differ: false,
     },
-  ])('the runs count as different, given $what: $differ', ({ was, is, differ }) => {
+  ])('two runs of five rounds $what', ({ was, is, differ }) => {
     const { low, high } = spreadOfRounds(was, is)!;
     expect(low > 1 || high < 1).toBe(differ);
   });
 
-  it('three rounds each are not conclusive, and the report says why', () => {
+  it('three rounds each are not conclusive even if every later round is worse, and the report says why', () => {
     const verdict = judgeRun(compared(roundsAt([1, 1.3, 0.9]), roundsAt([0.8, 0.3, 0.6])));
     expect(verdict).toMatchObject({
       word: 'NOT SURE',

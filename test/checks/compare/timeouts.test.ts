@@ -51,7 +51,7 @@ interface Case {
   readonly says: string;
 }
 
-describe("the timeouts experiment advises keeping etcd's defaults, and prints no flags", () => {
+describe("the experiment that compares election timeouts advises keeping etcd's defaults, and prints no flags,", () => {
   const onBundle = (what: string, stalls: ClusterStalls, says: string): Case => ({
     what,
     run: shorterConfirmed,
@@ -61,19 +61,27 @@ describe("the timeouts experiment advises keeping etcd's defaults, and prints no
   const lateElection = { ...quiet, elections: [{ atMs: afterLoadBegan + 20_000, endpoint: 'x' }] };
   it.each<Case>([
     {
-      what: 'a quick run',
+      what: 'a run with only 10 s of load',
       run: quick,
       says: 'in 10 s of load. That shows only that they are rarer than about one every 3 s',
     },
-    { what: 'a confirmed shorter timeout without a bundle', run: shorterConfirmed, says: '--stalls-from FILE' },
+    {
+      what: 'a shorter timeout was stable in the test, but no metrics of the real cluster were given',
+      run: shorterConfirmed,
+      says: '--stalls-from FILE',
+    },
     { what: 'a run without load before the failure', run: sweep({}, { calmMs: 0 }), says: 'too short to say anything' },
-    { what: 'missing rounds', run: { ...quick, roundsAsked: 5 }, says: 'based on 1 of 5 rounds' },
+    { what: 'only 1 of 5 rounds ran', run: { ...quick, roundsAsked: 5 }, says: 'based on 1 of 5 rounds' },
     {
       what: 'a heartbeat gap just below the election timeout',
       run: sweep({ 1_000: { leadership: gapOf(800) } }),
       says: 'failover took 1.4 s',
     },
-    { what: 'an election after the kill', run: sweep({ 1_000: { leadership: lateElection } }), says: 'no spurious' },
+    {
+      what: 'an election that followed the kill of the leader, and so was not spurious',
+      run: sweep({ 1_000: { leadership: lateElection } }),
+      says: 'no spurious',
+    },
     {
       what: 'a 1.2 s heartbeat gap in the 2,000 ms variant',
       run: sweep({ 2_000: { leadership: gapOf(1_200) } }),
@@ -86,7 +94,7 @@ describe("the timeouts experiment advises keeping etcd's defaults, and prints no
       says: 'did not fail over sooner',
     },
     {
-      what: 'a quick run with a bundle that shows no stalls',
+      what: 'a short run, although the metrics of the real cluster show no stalls',
       run: quick,
       stalls: stallsOf(),
       says: 'do not show reliably',
@@ -97,15 +105,19 @@ describe("the timeouts experiment advises keeping etcd's defaults, and prints no
       stalls: stallsOf(),
       says: 'needs a confirmation run',
     },
-    onBundle('a bundle that covers only 20 days', stallsOf(undefined, { periodMs: 20 * dayMs }), 'at least 21 days'),
     onBundle(
-      'a bundle that covers an unknown period',
+      'reading cluster metrics that cover only 20 days',
+      stallsOf(undefined, { periodMs: 20 * dayMs }),
+      'at least 21 days',
+    ),
+    onBundle(
+      'reading cluster metrics that cover an unknown period',
       stallsOf(slowFsyncs, { periodMs: null }),
       'covers an unknown period',
     ),
-    onBundle('a bundle that lacks a member', stallsOf(undefined, { isComplete: false }), 'every member'),
+    onBundle('reading cluster metrics that lack a member', stallsOf(undefined, { isComplete: false }), 'every member'),
     onBundle(
-      'a bundle that shows late heartbeats',
+      'reading cluster metrics that show late heartbeats',
       stallsOf(undefined, { lateHeartbeats: 2 }),
       'already has late heartbeats',
     ),
@@ -130,15 +142,15 @@ describe("the timeouts experiment advises keeping etcd's defaults, and prints no
   });
 });
 
-it.each([undefined, slowFsyncs])(
-  'timeouts that the user has already raised are not lowered (recorded stalls: %j)',
-  (bucket) => {
-    const found = recommended(longerConfirmed, stallsOf(bucket, { heartbeatMs: 500, timeoutMs: 5_000 }));
-    expect(found.advice).toMatch(/^Keep .*500 ms.*5 s/);
-    expect(allText(found)).not.toMatch(pasteable);
-    expect(chosenIn(found)).toBeUndefined();
-  },
-);
+it.each([
+  ['no stalls', undefined],
+  ['slow fsyncs', slowFsyncs],
+])('timeouts that the user has already raised are not lowered if the metrics of the cluster show %s', (_, bucket) => {
+  const found = recommended(longerConfirmed, stallsOf(bucket, { heartbeatMs: 500, timeoutMs: 5_000 }));
+  expect(found.advice).toMatch(/^Keep .*500 ms.*5 s/);
+  expect(allText(found)).not.toMatch(pasteable);
+  expect(chosenIn(found)).toBeUndefined();
+});
 
 it('advice to raise the election timeout keeps an already raised heartbeat interval', () => {
   const found = recommended(longerConfirmed, stallsOf(slowFsyncs, { heartbeatMs: 250, timeoutMs: 1_250 }));
@@ -203,7 +215,7 @@ describe('the timeouts experiment recommends an election timeout', () => {
   });
 });
 
-describe('the timeouts experiment recommends nothing', () => {
+describe('the experiment that compares election timeouts recommends no timeout', () => {
   const onlyShorter = sweepOf([{ timeoutMs: 200 }, { timeoutMs: 500, ...confirmed }]);
   it.each<Case & { readonly verdict: string }>([
     {
@@ -227,7 +239,7 @@ describe('the timeouts experiment recommends nothing', () => {
       says: 'Keep your current timeouts',
     },
     {
-      what: 'no stable setting',
+      what: 'spurious elections with every tested timeout',
       run: sweep({ 500: unstable, 1_000: unstable, 2_000: unstable }),
       verdict: 'FAIL',
       says: 'Check for a slow disk',

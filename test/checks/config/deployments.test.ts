@@ -6,7 +6,7 @@ import { brokenDeployments, correctDeployments } from './deployment-cases.ts';
 
 describe('the configuration check of a deployment', () => {
   it.each(Object.entries(correctDeployments))(
-    'gives only hardening advice if the deployment is correct: %s',
+    'reports at most open ports and missing auto-compaction for the correct sample file %s',
     async (path, text) => {
       const ids = troublesOf(await verdictOn(text, path)).map(({ id }) => id);
       expect(ids.filter((id) => id !== 'open-ports' && id !== 'auto-compaction')).toEqual([]);
@@ -14,7 +14,7 @@ describe('the configuration check of a deployment', () => {
   );
 
   it.each(brokenDeployments)(
-    'reports the real fault first: $what',
+    'lists the planted mistake as its first finding, for the sample file and mistake $what',
     async ({ text, path, first: [status, id, word] }) => {
       const [first] = troublesOf(await verdictOn(text, path));
       expect(first).toMatchObject({ status, id, evidence: expect.stringContaining(word) as string });
@@ -29,7 +29,7 @@ describe('the configuration check of a deployment', () => {
   it.each([
     ['etcd.service', '[Service]\nEnvironmentFile=/missing.env\nExecStart=/usr/bin/etcd $ARGS\n'],
     ['etcd.env.j2', 'ETCD_NAME={{ name }}\n'],
-  ])('passes no check if no setting is known: %s', async (path, text) => {
+  ])('is inconclusive, and passes no check, if every setting in %s is an unresolved variable', async (path, text) => {
     const { verdict, findings } = await verdictOn(text, path);
     expect([verdict, findings.filter(({ status }) => status === 'pass').length]).toEqual(['INCONCLUSIVE', 0]);
   });

@@ -43,27 +43,45 @@ describe('a kubeadm configuration', () => {
   });
 
   it.each([
-    ['listen-client-urls: "https://10.0.0.1:2379"', 'warn'],
+    [
+      'gets a warning if etcd listens only on the node address, while the API server connects to localhost',
+      'listen-client-urls: "https://10.0.0.1:2379"',
+      'warn',
+    ],
     // The API server then connects there.
-    ['listen-client-urls: "https://10.0.0.1:2379", advertise-client-urls: "https://10.0.0.1:2379"', 'pass'],
-  ])('gets a warning unless etcd listens at the address that the API server connects to: %s', async (args, status) => {
+    [
+      'passes if etcd listens only on the node address and advertises it, so that the API server connects there',
+      'listen-client-urls: "https://10.0.0.1:2379", advertise-client-urls: "https://10.0.0.1:2379"',
+      'pass',
+    ],
+  ])('%s', async (_, args, status) => {
     const text = `kind: ClusterConfiguration\netcd: { local: { extraArgs: { ${args} } } }\n`;
     const { findings } = await verdictOn(text, 'a.yaml');
     expect(findings.find(({ id }) => id === 'listen-urls')).toMatchObject({ status });
   });
 
   it.each([
-    { urls: 'https://127.0.0.1:2379,https://10.0.0.1:2379', status: 'warn' },
-    { urls: 'https://127.0.0.1:2379,https://0.0.0.0:2379', status: 'pass' },
-    { urls: 'https://127.0.0.1:2379,https://10.0.0.1:2379', endpoint: '""', status: 'pass' },
-  ])(
-    'is checked as applying to every control plane node: $urls, $endpoint',
-    async ({ urls, endpoint = 'lb:1', status }) => {
-      const text = `kind: ClusterConfiguration\ncontrolPlaneEndpoint: ${endpoint}\netcd: { local: { extraArgs: { listen-client-urls: '${urls}' } } }\n`;
-      const { findings } = await verdictOn(text, 'a.yaml');
-      expect(findings.find(({ id }) => id === 'listen-urls')).toMatchObject({ status });
+    {
+      what: 'gets a warning if they name the address of one node, and there is a controlPlaneEndpoint',
+      urls: 'https://127.0.0.1:2379,https://10.0.0.1:2379',
+      status: 'warn',
     },
-  );
+    {
+      what: 'passes if they use 0.0.0.0, which suits every control plane node',
+      urls: 'https://127.0.0.1:2379,https://0.0.0.0:2379',
+      status: 'pass',
+    },
+    {
+      what: 'passes if they name the address of one node, and controlPlaneEndpoint is empty',
+      urls: 'https://127.0.0.1:2379,https://10.0.0.1:2379',
+      endpoint: '""',
+      status: 'pass',
+    },
+  ])('with listen-client-urls $what', async ({ urls, endpoint = 'lb:1', status }) => {
+    const text = `kind: ClusterConfiguration\ncontrolPlaneEndpoint: ${endpoint}\netcd: { local: { extraArgs: { listen-client-urls: '${urls}' } } }\n`;
+    const { findings } = await verdictOn(text, 'a.yaml');
+    expect(findings.find(({ id }) => id === 'listen-urls')).toMatchObject({ status });
+  });
 
   it('is reported if it has etcd settings outside etcd.local, which kubeadm ignores', async () => {
     const [launch] = await launchesIn(`${kubeadm.replace('etcd: {', 'etcd: { extraArgs: { log-level: warn },')}`);
@@ -81,18 +99,18 @@ describe('a kubeadm configuration', () => {
   const inner = kubeadm.replaceAll(/^/gm, '      ').trimEnd();
   it.each([
     {
-      where: 'kind',
+      where: 'the kubeadmConfigPatches of a kind cluster',
       text: `apiVersion: kind.x-k8s.io/v1alpha4\nkind: Cluster\nkubeadmConfigPatches:\n  - |\n${inner}\n`,
     },
     {
-      where: 'a node of kind',
+      where: 'the kubeadmConfigPatches of a kind node',
       text: `apiVersion: kind.x-k8s.io/v1alpha4\nnodes:\n  - kubeadmConfigPatches:\n    - |\n${inner}\n`,
     },
     {
-      where: 'kubeadm-config',
+      where: 'the kubeadm-config ConfigMap',
       text: `kind: ConfigMap\nmetadata: { name: kubeadm-config }\ndata:\n  ClusterConfiguration: |\n${inner}\n`,
     },
-  ])('is found as embedded text in the configuration of $where', async ({ text }) => {
+  ])('is found as embedded text in $where', async ({ text }) => {
     expect((await launchesIn(text)).flatMap(wordsOf)).toEqual(['7: --quota-backend-bytes=8589934592']);
   });
 
@@ -107,12 +125,28 @@ describe('a kubeadm configuration', () => {
 
 describe('a k3s or RKE2 configuration', () => {
   it.each([
-    { text: 'cluster-init: true\netcd-arg:\n  - heartbeat-interval=200\n', words: ['3: --heartbeat-interval=200'] },
-    { text: 'etcd-arg: --metrics=extensive\n', words: ['1: --metrics=extensive'] },
-    { text: 'etcd-arg+: [snapshot-count=5000]\n', words: ['1: --snapshot-count=5000'] },
-    { text: 'cluster-init: true\n', words: [] },
-    { text: 'etcd-arg: [metrics=basic]\ndebug: true\netcd-arg: [pre-vote=true]\n', words: ['3: --pre-vote=true'] },
-  ])('yields the etcd flags of $text', async ({ text, words }) => {
+    {
+      what: 'the etcd flags in an etcd-arg list',
+      text: 'cluster-init: true\netcd-arg:\n  - heartbeat-interval=200\n',
+      words: ['3: --heartbeat-interval=200'],
+    },
+    {
+      what: 'the etcd flag in a single etcd-arg string',
+      text: 'etcd-arg: --metrics=extensive\n',
+      words: ['1: --metrics=extensive'],
+    },
+    {
+      what: 'the etcd flags in an etcd-arg+ list',
+      text: 'etcd-arg+: [snapshot-count=5000]\n',
+      words: ['1: --snapshot-count=5000'],
+    },
+    { what: 'only the default etcd flags of k3s if it has no etcd-arg', text: 'cluster-init: true\n', words: [] },
+    {
+      what: 'only the etcd flags of the last etcd-arg key if there are two',
+      text: 'etcd-arg: [metrics=basic]\ndebug: true\netcd-arg: [pre-vote=true]\n',
+      words: ['3: --pre-vote=true'],
+    },
+  ])('yields $what', async ({ text, words }) => {
     const [launch] = await launchesIn(text);
     expect(wordsOf(launch!)).toEqual(words);
     expect(launch!.added).toMatchObject({ 'election-timeout': '5000' });
@@ -125,18 +159,21 @@ describe('a k3s or RKE2 configuration', () => {
       says: 'a.yaml:1: auto-compaction-retention=1: etcd expects a duration such as 1h',
     },
     { arg: 'auto-compaction-retention=1h', status: 'warn', says: 'etcd 3.4 and 3.5 expect --auto-compaction-mode' },
-  ])("is checked as if $arg were in etcd's configuration file", async ({ arg, status, says }) => {
-    const { findings } = await verdictOn(`etcd-arg: [${arg}]\n`, 'a.yaml');
-    const finding = findings.find(({ id }) => id === 'auto-compaction');
-    expect(finding).toMatchObject({ status, evidence: expect.stringContaining(says) as string });
-  });
+  ])(
+    "with the etcd-arg $arg gets the status $status, as that value would in etcd's configuration file",
+    async ({ arg, status, says }) => {
+      const { findings } = await verdictOn(`etcd-arg: [${arg}]\n`, 'a.yaml');
+      const finding = findings.find(({ id }) => id === 'auto-compaction');
+      expect(finding).toMatchObject({ status, evidence: expect.stringContaining(says) as string });
+    },
+  );
 
   it.each([
     ['heartbeat-interval=200', 200],
     ['pre-vote=True', true],
     ['log-outputs=[stderr, "/e.log"]', ['stderr', '/e.log']],
     ['metrics=extensive', 'extensive'],
-  ])('infers the type of the value in %s from its form', async (arg, value) => {
+  ])('with the etcd-arg %s yields the typed value %j', async (arg, value) => {
     const [launch] = await launchesIn(`etcd-arg: ['${arg}']\n`);
     expect(settingsOf(launch!).settings[0]).toMatchObject({ from: 'file', value });
   });
@@ -146,7 +183,7 @@ describe('a k3s or RKE2 configuration', () => {
     ['https://$IP:2379', 'warn'],
     ['https://10.0.0.1:2379,https://127.0.0.1:2379', 'pass'],
     ['https://0.0.0.0:2379', 'pass'],
-  ])('gets a warning unless etcd listens on localhost: %s', async (urls, status) => {
+  ])('must let etcd listen on localhost: listen-client-urls=%s gets the status "%s"', async (urls, status) => {
     const { findings } = await verdictOn(`etcd-arg: ['listen-client-urls=${urls}']\n`, 'a.yaml');
     expect(findings.find(({ id }) => id === 'listen-urls')).toMatchObject({ status });
   });
@@ -161,14 +198,31 @@ describe('a k3s or RKE2 configuration', () => {
 
   it.each([
     [
+      'a systemd unit that runs k3s server with quoted arguments',
       'kv.service',
       "[Service]\nEnvironmentFile=-/etc/a\nExecStart=/bin/k3s \\\n  server '--cluster-init' '--etcd-arg' 'log-level=warn'\n",
     ],
-    ['kv.service', '[Service]\nExecStart=/bin/rke2 server --etcd-arg=--log-level=warn --kubelet-arg a=b\n'],
-    ['in.sh', 'curl -sfL https://a | sh -s - server --cluster-init --etcd-arg log-level=warn\n'],
-    ['in.sh', 'curl -sfL https://a | INSTALL_K3S_EXEC="server --debug" sh -s - --etcd-arg log-level=warn\n'],
-    ['compose.yml', 'services: { a: { image: rancher/k3s, command: server --etcd-arg=log-level=warn } }\n'],
-  ])('is also read from the command line: %s %j', async (path, text) => {
+    [
+      'a systemd unit that runs rke2 server',
+      'kv.service',
+      '[Service]\nExecStart=/bin/rke2 server --etcd-arg=--log-level=warn --kubelet-arg a=b\n',
+    ],
+    [
+      'the arguments of a piped install script',
+      'in.sh',
+      'curl -sfL https://a | sh -s - server --cluster-init --etcd-arg log-level=warn\n',
+    ],
+    [
+      'the arguments of a piped install script with INSTALL_K3S_EXEC',
+      'in.sh',
+      'curl -sfL https://a | INSTALL_K3S_EXEC="server --debug" sh -s - --etcd-arg log-level=warn\n',
+    ],
+    [
+      'the command of a k3s service in a Compose file',
+      'compose.yml',
+      'services: { a: { image: rancher/k3s, command: server --etcd-arg=log-level=warn } }\n',
+    ],
+  ])('yields the --etcd-arg flags in %s', async (_, path, text) => {
     const [launch] = await launchesOf(path, text);
     expect(launch).toMatchObject({ ofKubernetes: true, writesFile: true, partOf: null, unread: [], dropped: [] });
     expect(launch!.args.map((word) => word.text)).toEqual(['--log-level=warn']);
@@ -189,26 +243,42 @@ describe('a k3s or RKE2 configuration', () => {
 });
 
 it.each([
-  { format: /RKE/, text: 'nodes: []\nservices: { etcd: { extra_args: { log-level: warn } } }\n' },
   {
+    what: 'an RKE configuration',
+    format: /RKE/,
+    text: 'nodes: []\nservices: { etcd: { extra_args: { log-level: warn } } }\n',
+  },
+  {
+    what: 'an RKE configuration with an etcd image and other services',
     format: /RKE/,
     text: 'nodes: []\nservices: { etcd: { image: r/etcd:v3.5.9, extra_args: { log-level: warn }, external_urls: [] }, api: { image: b } }\n',
   },
   {
+    what: 'an RKE configuration under rancher_kubernetes_engine_config',
     format: /RKE/,
     text: 'rancher_kubernetes_engine_config: { services: { etcd: { extra_args: { log-level: warn } } } }\n',
   },
-  { format: /Talos/, text: 'machine: {}\ncluster: { etcd: { extraArgs: { log-level: warn } } }\n' },
   {
+    what: 'a Talos machine configuration',
+    format: /Talos/,
+    text: 'machine: {}\ncluster: { etcd: { extraArgs: { log-level: warn } } }\n',
+  },
+  {
+    what: 'a k0s configuration',
     format: /k0s/,
     text: 'apiVersion: k0s.k0sproject.io/v1beta1\nspec: { storage: { etcd: { externalCluster: null, extraArgs: { log-level: warn } } } }\n',
   },
-  { format: /EtcdCluster/, text: 'kind: EtcdCluster\nspec: { options: { log-level: warn } }\n' },
   {
+    what: 'an EtcdCluster resource',
+    format: /EtcdCluster/,
+    text: 'kind: EtcdCluster\nspec: { options: { log-level: warn } }\n',
+  },
+  {
+    what: 'a Rancher Cluster resource',
     format: /Rancher/,
     text: 'kind: Cluster\nspec: { rkeConfig: { machineGlobalConfig: { etcd-arg: [log-level=warn] } } }\n',
   },
-])('etcd flags are read from the configuration of another installer: $text', async ({ format, text }) => {
+])('etcd flags are read from $what', async ({ format, text }) => {
   const [launch, ...others] = await launchesIn(text);
   expect(others).toEqual([]);
   expect(launch!.format).toMatch(format);
@@ -219,7 +289,7 @@ it.each([
   { text: 'coreos:\n  etcd2:\n    listen-peer-urls: http://a:1\n', version: '2' },
   { text: 'etcd:\n  version: 3.3.9\n  listen_peer_urls: http://a:1\n', version: '3.3.9' },
 ])(
-  'the etcd settings in a CoreOS configuration become environment variables of its unit: $text',
+  'the settings for etcd $version in a CoreOS configuration become environment variables of its systemd unit',
   async ({ text, version }) => {
     const [launch] = await launchesIn(text);
     expect(launch).toMatchObject({ version, ofKubernetes: false });
@@ -235,12 +305,15 @@ it('the unit drop-ins in a CoreOS configuration are read too', async () => {
 
 describe("etcd's own configuration file", () => {
   it.each([
-    ['name: a\ndata-dir: /d\n'],
-    ['{"name": "a",\n "listen-client-urls": "http://0.0.0.0:2379"}\n'],
-    ['nmae: a\nlisten-client-urls: http://0.0.0.0:2379\nadvertize-client-urls: http://a:2379\n'],
-    ['peer-cert-file: /c\npeer-key-file: /k\n'],
-    ['name: {{ name }}\n{% if tls %}\nclient-transport-security:\n  cert-file: /c\n{% endif %}\n'],
-  ])('is recognized: %s', async (text) => {
+    ['has only name and data-dir', 'name: a\ndata-dir: /d\n'],
+    ['is JSON', '{"name": "a",\n "listen-client-urls": "http://0.0.0.0:2379"}\n'],
+    ['has misspelled keys', 'nmae: a\nlisten-client-urls: http://0.0.0.0:2379\nadvertize-client-urls: http://a:2379\n'],
+    ['has only the keys for a peer certificate', 'peer-cert-file: /c\npeer-key-file: /k\n'],
+    [
+      'is a Jinja template',
+      'name: {{ name }}\n{% if tls %}\nclient-transport-security:\n  cert-file: /c\n{% endif %}\n',
+    ],
+  ])('is recognized if it %s', async (_, text) => {
     expect(await launchesIn(text)).toMatchObject([{ args: [], configFile: { text, line: 1 } }]);
   });
 

@@ -38,12 +38,15 @@ describe("etcd's command line", () => {
     { words: ['--name=a', '-'], bad: ['-'], kind: 'stray' },
     { words: ['---name=a', '--name=a'], bad: ['---name=a'], kind: 'syntax' },
     { words: ['--name=a', '--data-dir'], bad: ['--data-dir'], kind: 'argument' },
-  ])('$words is invalid at $bad, but the remaining flags are still read', ({ words, bad, kind }) => {
-    const settings = settingsOf(launch({ args: args(...words) }));
-    expect(settings.badWords.map(({ text }) => text)).toEqual(bad);
-    expect(settings.badWords[0]!.kind).toBe(kind);
-    expect(valueOf(settings, 'name')).toBe('a');
-  });
+  ])(
+    'with the arguments $words has the invalid argument $bad reported, and --name is still read',
+    ({ words, bad, kind }) => {
+      const settings = settingsOf(launch({ args: args(...words) }));
+      expect(settings.badWords.map(({ text }) => text)).toEqual(bad);
+      expect(settings.badWords[0]!.kind).toBe(kind);
+      expect(valueOf(settings, 'name')).toBe('a');
+    },
+  );
 
   it('keeps a flag that etcd does not know, with its value', () => {
     const settings = settingsOf(launch({ args: args('--nmae', 'a', '--pre-vote=false') }));
@@ -74,7 +77,7 @@ describe('environment variables', () => {
   });
 });
 
-describe('a configuration file', () => {
+describe("etcd's configuration file", () => {
   it('has case-insensitive keys, and of duplicate keys the one that etcd reads last wins', () => {
     const configFile = yaml('name: b\nNAME: a\nClient-Transport-Security:\n  Client-Cert-Auth: true\nNmae: c\n');
     const settings = settingsOf(launch({ configFile }));

@@ -34,44 +34,65 @@ describe('the check predicts that etcd does not start', () => {
   it.each([
     // A backslash too many in a unit: the next line belongs to the command.
     {
+      what: 'a systemd directive that an extra backslash joins to the command',
       words: '--name=a --client-cert-auth Restart=on-failure',
       at: 'Restart=on-failure',
       message: /is not a valid flag/,
     },
-    { words: '--name=a new', at: 'new', message: /is not a valid flag/ },
+    { what: 'a stray word after the flags', words: '--name=a new', at: 'new', message: /is not a valid flag/ },
     // After a hardening of TLS: etcd starts, cannot serve, and ends.
     {
+      what: '--cipher-suites that lack the cipher that HTTP/2 requires',
       words: '--cert-file=a --key-file=b --cipher-suites=TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384',
       at: '--cipher-suites=TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384',
       message: /missing an HTTP\/2-required AES_128_GCM_SHA256 cipher/,
     },
     // Listening at the name of a machine.
     {
+      what: 'a hostname in --listen-peer-urls',
       words: '--listen-peer-urls http://one.example.com:2380',
       at: '--listen-peer-urls=http://one.example.com:2380',
       message: /expected IP in URL for binding/,
     },
     {
+      what: 'ETCD_LISTEN_CLIENT_URLS but no advertised client URL',
       variables: { ETCD_LISTEN_CLIENT_URLS: 'http://localhost:4001' },
       at: 'ETCD_LISTEN_CLIENT_URLS=http://localhost:4001',
       message: /--advertise-client-urls is required/,
     },
-    { yaml: 'auto-compaction-retention: 1', at: 'auto-compaction-retention: 1', message: /cannot unmarshal number/ },
+    {
+      what: 'an unquoted number for auto-compaction-retention in the YAML file',
+      yaml: 'auto-compaction-retention: 1',
+      at: 'auto-compaction-retention: 1',
+      message: /cannot unmarshal number/,
+    },
     // Certificates have to stand below client-transport-security.
     {
+      what: 'an https client URL whose cert-file is outside client-transport-security',
       yaml: 'listen-client-urls: https://[::1]:1\nadvertise-client-urls: https://[::1]:1\ncert-file: a\nkey-file: b',
       at: 'listen-client-urls: https://[::1]:1',
       message: /must be provided for client url/,
     },
     {
+      what: 'the same URL in --listen-client-urls and --listen-client-http-urls',
       words:
         '--listen-client-urls=http://10.0.0.1:1,http://127.0.0.1:1 --advertise-client-urls=http://10.0.0.1:1 --listen-client-http-urls=http://10.0.0.1:1',
       at: '--listen-client-http-urls=http://10.0.0.1:1',
       message: /cannot bind both .* on the same url http:\/\/10.0.0.1:1$/,
     },
-    { words: '--election-timeout=60000', at: '--election-timeout=60000', message: /is too long/ },
-    { words: '--snapshot-cuont=1', at: '--snapshot-cuont', message: /provided but not defined/ },
-  ])('with $at', ({ at, message, ...given }) => {
+    {
+      what: 'an election timeout of 60 s',
+      words: '--election-timeout=60000',
+      at: '--election-timeout=60000',
+      message: /is too long/,
+    },
+    {
+      what: 'the misspelled flag --snapshot-cuont',
+      words: '--snapshot-cuont=1',
+      at: '--snapshot-cuont',
+      message: /provided but not defined/,
+    },
+  ])('with $what', ({ what: _, at, message, ...given }) => {
     const faults = faultsOf(given);
     expect(faults).toMatchObject([{ at: { text: at, file: 'etcd', line: 1 }, releases: all }]);
     expect(faults[0]!.message).toMatch(message);
@@ -125,19 +146,34 @@ describe('the check predicts that etcd does not start', () => {
 });
 
 describe('the check predicts no startup failure', () => {
-  it.each<Given>([
-    { words: '--quota-backend-bytes -1' },
-    { yaml: 'listen-client-urls: http://10.0.0.5:2379\nnmae: a' },
-    { variables: { ETCD_IMAGE: 'a', ETCD_NAME: '' } },
+  it.each<[string, Given]>([
+    ['a negative --quota-backend-bytes', { words: '--quota-backend-bytes -1' }],
+    ['a misspelled key in the YAML file', { yaml: 'listen-client-urls: http://10.0.0.5:2379\nnmae: a' }],
+    ['an unknown ETCD_ variable and an empty one', { variables: { ETCD_IMAGE: 'a', ETCD_NAME: '' } }],
     // What something else fills in, or sets.
-    { words: '--name=$(POD_NAME) --initial-cluster=a=http://10.0.0.5:2380' },
-    { words: '--election-timeout=$(ELECTION) --heartbeat-interval=500' },
-    { words: '--listen-client-urls=http://10.0.0.5:2379 $ETCD_OPTS' },
-    { words: '--$(FLAG)=1' },
-    { variables: { ETCD_LISTEN_CLIENT_URLS: 'https://10.0.0.5:2379' }, partOf: 'the unit that reads this file' },
+    [
+      'a member name that Kubernetes fills in from a variable',
+      { words: '--name=$(POD_NAME) --initial-cluster=a=http://10.0.0.5:2380' },
+    ],
+    [
+      'an election timeout that Kubernetes fills in from a variable',
+      { words: '--election-timeout=$(ELECTION) --heartbeat-interval=500' },
+    ],
+    [
+      'no advertised client URL, if $ETCD_OPTS may add one',
+      { words: '--listen-client-urls=http://10.0.0.5:2379 $ETCD_OPTS' },
+    ],
+    ['a flag whose name is a variable', { words: '--$(FLAG)=1' }],
+    [
+      'an https listen URL in an environment file, whose unit may set the rest',
+      { variables: { ETCD_LISTEN_CLIENT_URLS: 'https://10.0.0.5:2379' }, partOf: 'the unit that reads this file' },
+    ],
     // Host names may be the same machine.
-    { words: '--name=a --initial-cluster=a=http://a.lan:2380 --initial-advertise-peer-urls=http://10.0.0.5:2380' },
-  ])('with %j', (given) => {
+    [
+      'a hostname in --initial-cluster that may resolve to the advertised peer address',
+      { words: '--name=a --initial-cluster=a=http://a.lan:2380 --initial-advertise-peer-urls=http://10.0.0.5:2380' },
+    ],
+  ])('with %s', (_, given) => {
     expect(faultsOf(given)).toEqual([]);
   });
 

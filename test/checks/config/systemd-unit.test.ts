@@ -7,24 +7,63 @@ const unit = (...lines: readonly string[]): string =>
 const folder = '/etc/systemd/system';
 
 describe('a systemd unit', () => {
-  it.each<[string, string, Files?]>([
-    ['ExecStart=/usr/bin/etcd --name a', '--name a'],
-    ['ExecStart=-@/usr/bin/etcd kv --name a', '--name a'],
-    ['ExecStart=/usr/bin/etcd \\\n  --name a \\\n  # comment\n  --data-dir "/d d"', '--name a --data-dir /d d'],
-    ['ExecStart=/bin/true\nExecStart=\nExecStart=/usr/bin/env ETCD_A=1 etcd --name a', '--name a ETCD_A=1'],
-    ['Environment=ETCD_A=1 "ETCD_B=2 2"\nExecStart=/usr/bin/etcd', 'ETCD_A=1 ETCD_B=2 2'],
-    ['Environment="O=--name a" N=b\nExecStart=/usr/bin/etcd $O --x=${N}$$', '--name a --x=b$'],
-    ['Environment=ETCD_NAME=%p-%%\nExecStart=/usr/bin/etcd --data-dir /%n', '--data-dir /kv.service ETCD_NAME=kv-%'],
-    ['ExecStart=/bin/sh -c "GOMAXPROCS=$(nproc) exec /usr/bin/etcd --name=\\"a\\""', '--name=a'],
-    ['ExecStart=/usr/bin/etcd --name $N $MORE --data-dir /d', '--name --data-dir /d'],
-    ['EnvironmentFile=/e*.env\nExecStart=/usr/bin/etcd', 'ETCD_A=2', { '/e1.env': 'ETCD_A=1', '/e2.env': 'ETCD_A=2' }],
+  it.each<[string, string, string, Files?]>([
+    ['a plain ExecStart', 'ExecStart=/usr/bin/etcd --name a', '--name a'],
+    ['the ExecStart prefixes - and @', 'ExecStart=-@/usr/bin/etcd kv --name a', '--name a'],
     [
+      'continuation lines, a comment and a quoted value',
+      'ExecStart=/usr/bin/etcd \\\n  --name a \\\n  # comment\n  --data-dir "/d d"',
+      '--name a --data-dir /d d',
+    ],
+    [
+      'an ExecStart that is reset, and then runs etcd through env',
+      'ExecStart=/bin/true\nExecStart=\nExecStart=/usr/bin/env ETCD_A=1 etcd --name a',
+      '--name a ETCD_A=1',
+    ],
+    [
+      'several variables in one Environment line',
+      'Environment=ETCD_A=1 "ETCD_B=2 2"\nExecStart=/usr/bin/etcd',
+      'ETCD_A=1 ETCD_B=2 2',
+    ],
+    [
+      'variables in its command, with and without braces',
+      'Environment="O=--name a" N=b\nExecStart=/usr/bin/etcd $O --x=${N}$$',
+      '--name a --x=b$',
+    ],
+    [
+      'systemd specifiers for the unit name',
+      'Environment=ETCD_NAME=%p-%%\nExecStart=/usr/bin/etcd --data-dir /%n',
+      '--data-dir /kv.service ETCD_NAME=kv-%',
+    ],
+    [
+      'a command that runs etcd through sh -c',
+      'ExecStart=/bin/sh -c "GOMAXPROCS=$(nproc) exec /usr/bin/etcd --name=\\"a\\""',
+      '--name=a',
+    ],
+    [
+      'unset variables in its command, which expand to nothing',
+      'ExecStart=/usr/bin/etcd --name $N $MORE --data-dir /d',
+      '--name --data-dir /d',
+    ],
+    [
+      'a wildcard in EnvironmentFile',
+      'EnvironmentFile=/e*.env\nExecStart=/usr/bin/etcd',
+      'ETCD_A=2',
+      { '/e1.env': 'ETCD_A=1', '/e2.env': 'ETCD_A=2' },
+    ],
+    [
+      'UnsetEnvironment',
       'Environment=ETCD_A=1 ETCD_B=2 ETCD_C=3\nUnsetEnvironment=ETCD_A ETCD_B=2 ETCD_C=4\nExecStart=/usr/bin/etcd',
       'ETCD_C=3',
     ],
-    ['EnvironmentFile=-/gone\nExecStart=/usr/bin/etcd', ''],
-    ['ExecStart=/opt/start-kv.sh a', '--name a', { '/opt/start-kv.sh': '#!/bin/sh\nexec etcd --name "$1"' }],
-  ])('with %j starts etcd with %j', async (lines, found, files) => {
+    ['an optional EnvironmentFile that is missing', 'EnvironmentFile=-/gone\nExecStart=/usr/bin/etcd', ''],
+    [
+      'a start script that runs etcd',
+      'ExecStart=/opt/start-kv.sh a',
+      '--name a',
+      { '/opt/start-kv.sh': '#!/bin/sh\nexec etcd --name "$1"' },
+    ],
+  ])('is parsed into the flags and variables of etcd when it has %s', async (_, lines, found, files) => {
     expect(await startsIn(`${folder}/kv.service`, unit(lines), files)).toEqual([found]);
   });
 
@@ -35,7 +74,7 @@ describe('a systemd unit', () => {
     ['sudo nerdctl --namespace x run -eETCD_A=1 etcd sh -c "etcd --name a"', '--name a ETCD_A=1'],
     ['docker run --env-file /v.env -e ETCD_B etcd', 'ETCD_A="1" ETCD_B=2'],
     ['docker run --mount type=bind,src=/a,dst=/b --network host kv:1 -listen-client-urls x', '-listen-client-urls x'],
-  ])('is read when it runs etcd in a container: %s', async (command, found) => {
+  ])('that runs the container command "%s" yields these etcd flags and variables: %s', async (command, found) => {
     const text = unit('Environment=ETCD_B=2 ETCD_C=3', `ExecStart=/usr/bin/${command}`);
     expect(await startsIn('kv.service', text, { '/v.env': '# v\nETCD_A="1"' })).toEqual([found]);
   });
@@ -53,28 +92,72 @@ describe('a systemd unit', () => {
 
   const machine = { '/bin/sh': '', '/usr/bin/etcd': '' };
   it.each([
-    { path: `${folder}/kv.service`, program: '/usr/bin/etcd', files: machine, says: null },
     {
+      what: 'passes if the unit is installed and its binary exists',
+      path: `${folder}/kv.service`,
+      program: '/usr/bin/etcd',
+      files: machine,
+      says: null,
+    },
+    {
+      what: 'fails if the unit is installed and its binary is missing',
       path: `${folder}/kv.service`,
       program: '/opt/etcd',
       files: machine,
       says: '/opt/etcd: systemd expects an executable',
     },
     // A copy of its settings, and a unit for another machine.
-    { path: `${folder}/kv.service`, program: '/opt/etcd', files: {}, says: null },
-    { path: 'kv.service', program: '/opt/etcd', files: machine, says: null },
-    { path: 'kv.service', program: 'etcd', files: {}, says: null },
-    { path: 'kv.service', program: './etcd', files: {}, says: './etcd: systemd expects an absolute path' },
     {
+      what: 'passes if the binary is missing from a mere copy of the configuration files',
+      path: `${folder}/kv.service`,
+      program: '/opt/etcd',
+      files: {},
+      says: null,
+    },
+    {
+      what: 'passes if the binary is missing, but the unit is not installed on this host',
+      path: 'kv.service',
+      program: '/opt/etcd',
+      files: machine,
+      says: null,
+    },
+    { what: 'passes if ExecStart has a bare binary name', path: 'kv.service', program: 'etcd', files: {}, says: null },
+    {
+      what: 'fails if ExecStart has a relative path',
+      path: 'kv.service',
+      program: './etcd',
+      files: {},
+      says: './etcd: systemd expects an absolute path',
+    },
+    {
+      what: 'fails if ExecStart begins with a variable assignment',
       path: 'kv.service',
       program: 'GOMAXPROCS=2 /bin/etcd',
       files: {},
       says: 'GOMAXPROCS=2: systemd expects an absolute path',
     },
-    { path: 'kv.service.j2', program: './etcd', files: {}, says: null },
-    { path: 'kv.service', program: '/bin/sh -c "exec etcd', files: {}, says: 'systemd expects balanced quotes' },
-    { path: 'kv.service', program: `/usr/bin/env A="it's \\"a\\"" etcd`, files: {}, says: null },
-  ])('fails only if systemd could not run its command: $path, $program', async ({ path, program, files, says }) => {
+    {
+      what: 'passes if ExecStart has a relative path, but the unit is a Jinja template',
+      path: 'kv.service.j2',
+      program: './etcd',
+      files: {},
+      says: null,
+    },
+    {
+      what: 'fails if ExecStart has an unclosed quote',
+      path: 'kv.service',
+      program: '/bin/sh -c "exec etcd',
+      files: {},
+      says: 'systemd expects balanced quotes',
+    },
+    {
+      what: 'passes if ExecStart has nested and escaped quotes',
+      path: 'kv.service',
+      program: `/usr/bin/env A="it's \\"a\\"" etcd`,
+      files: {},
+      says: null,
+    },
+  ])('gets a startup check that $what', async ({ path, program, files, says }) => {
     const { findings } = await verdictOn(unit(`ExecStart=${program} --name a`), path, files);
     const { status, evidence } = findings.find(({ id }) => id === 'start')!;
     expect(status).toBe(says === null ? 'pass' : 'fail');

@@ -59,23 +59,26 @@ it('a truncated archive never passes', async () => {
 });
 
 it.each<[string, () => string[]]>([
-  ['a long line', () => ['--log', saved('line.log', `${healthy}${'x'.repeat(2_200_000)}\n`)]],
-  ['a truncated file together with a complete one', () => [log, saved('cut.gz', gzipSync(healthy).subarray(0, 20))]],
-  ['a truncated dump', () => [saved('dump.txt', dump)]],
-  ['a truncated dump as a log', () => ['--log', saved('dump.txt', dump)]],
-  ['many scrapes', () => [log, saved('metrics.txt', 'etcd_server_has_leader 1\n'.repeat(101))]],
-  ['long etcdctl output', () => [log, saved('health.txt', health + '\n'.repeat(50_000))]],
-  ['a long log of another program', () => [log, saved('app.txt', `${'served '.repeat(100)}\n`.repeat(2_000))]],
-  ['many configurations', () => [saved('all.txt', `${config}$ cat next\n`.repeat(201))]],
+  ['a log with a line of 2 MB', () => ['--log', saved('line.log', `${healthy}${'x'.repeat(2_200_000)}\n`)]],
   [
-    'a deep directory of configurations',
+    'a truncated gzip file together with a complete log',
+    () => [log, saved('cut.gz', gzipSync(healthy).subarray(0, 20))],
+  ],
+  ['a truncated kubectl cluster-info dump', () => [saved('dump.txt', dump)]],
+  ['a truncated kubectl cluster-info dump that is passed with --log', () => ['--log', saved('dump.txt', dump)]],
+  ['a file with 101 scrapes of /metrics', () => [log, saved('metrics.txt', 'etcd_server_has_leader 1\n'.repeat(101))]],
+  ['etcdctl output of 50,000 lines', () => [log, saved('health.txt', health + '\n'.repeat(50_000))]],
+  ['a 1.4 MB log of another program', () => [log, saved('app.txt', `${'served '.repeat(100)}\n`.repeat(2_000))]],
+  ['a file with 201 configurations', () => [saved('all.txt', `${config}$ cat next\n`.repeat(201))]],
+  [
+    'a configuration that is eight directories deep',
     () => (saved('deep/1/2/3/4/5/6/7/8/etcd.yml', config), ['--config', dirname(saved('deep/etcd.yml', config))]),
   ],
   [
-    'many different fatal errors',
+    'a log with 21 different fatal errors',
     () => [saved('fatal.log', Array.from({ length: 21 }, (_, i) => logLine(startMs, 'fatal', wordOf(i))).join('\n'))],
   ],
-])('a partly read input never passes: %s', async (_, words) => {
+])('a check that reads its input only in part never passes, and says what was left out, given %s', async (_, words) => {
   expectCut(await collectFrom(...words()));
 });
 

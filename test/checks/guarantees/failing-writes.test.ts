@@ -26,8 +26,8 @@ function withAlarm(name: string) {
 
 /** The ways in which the responses of a cluster show that writes fail. */
 const faults: Readonly<Record<string, (cluster: ClusterEvidence) => ClusterEvidence>> = {
-  'NOSPACE alarm': withAlarm('NOSPACE'),
-  'CORRUPT alarm': withAlarm('CORRUPT'),
+  'a NOSPACE alarm is raised': withAlarm('NOSPACE'),
+  'a CORRUPT alarm is raised': withAlarm('CORRUPT'),
   'a request through Raft times out': (cluster) => ({ ...cluster, alarms: timeout }),
   'every linearizable read times out': (cluster) =>
     withEach(cluster, () => ({ reads: found({ linearizable: late, serializable: { ...late, outcome: 'answered' } }) })),
@@ -50,13 +50,16 @@ const clusters = [
   ...[...clusterCases, ...quorumCases].map(({ evidence }) => ({ cluster: evidence })),
 ];
 
-it.each(Object.keys(faults))('any live cluster is a FAIL if %s', (fault) => {
-  const property = fc.property(fc.nat(clusters.length - 1), (at) => {
-    const evidence = clusters[at]!;
-    expectFailure(judgeEvidence({ ...evidence, cluster: faults[fault]!(evidence.cluster!) }));
-  });
-  fc.assert(property, { numRuns: cases(25, 500) });
-});
+it.each(Object.keys(faults))(
+  'whatever else it finds, the check of a live cluster reports FAIL and failing writes if %s',
+  (fault) => {
+    const property = fc.property(fc.nat(clusters.length - 1), (at) => {
+      const evidence = clusters[at]!;
+      expectFailure(judgeEvidence({ ...evidence, cluster: faults[fault]!(evidence.cluster!) }));
+    });
+    fc.assert(property, { numRuns: cases(25, 500) });
+  },
+);
 
 it('a single-member cluster is a FAIL if it returns its member list, but not its status', () => {
   const cluster = faults['every status times out']!({ ...healthy, members: healthy.members.slice(0, 1) });

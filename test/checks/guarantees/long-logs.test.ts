@@ -23,10 +23,25 @@ describe('adding routine lines to a log never improves the verdict', () => {
   const problems = recorded.filter(([, files]) => [...files.values()].some(isTimed));
 
   it.each([
-    { kind: 'info', count: fc.integer({ min: 1, max: 500 }), numRuns: cases(30, 1_000) },
-    { kind: 'slowReads', count: fc.integer({ min: 1, max: 1_500 }), numRuns: cases(20, 1_000) },
-    { kind: 'slowReads', count: fc.constant(41_000), numRuns: cases(2, 50) },
-  ] as const)('for recorded logs and added lines of the kind $kind ($numRuns runs)', ({ kind, count, numRuns }) => {
+    {
+      what: 'up to 500 extra info lines',
+      kind: 'info',
+      count: fc.integer({ min: 1, max: 500 }),
+      numRuns: cases(30, 1_000),
+    },
+    {
+      what: 'up to 1,500 extra warnings about slightly slow reads',
+      kind: 'slowReads',
+      count: fc.integer({ min: 1, max: 1_500 }),
+      numRuns: cases(20, 1_000),
+    },
+    {
+      what: '41,000 extra warnings about slightly slow reads',
+      kind: 'slowReads',
+      count: fc.constant(41_000),
+      numRuns: cases(2, 50),
+    },
+  ] as const)('when a recorded incident log gets $what', ({ kind, count, numRuns }) => {
     const property = fc.property(fc.nat(), fc.nat(), fc.nat(), count, (incident, file, place, length) => {
       const [title, files] = problems[incident % problems.length]!;
       const logs = [...files].filter(([, text]) => isTimed(text));
@@ -53,22 +68,25 @@ describe('a flood of log lines', () => {
   const alarm = logLine(startMs + length * 200, 'warn', 'alarm raised', { alarm: 'NOSPACE', from: 'a1a1a1a1a1a1' });
 
   it.each([
-    ['slowReads', false],
-    ['clients', false],
-    ['unknown', true],
-  ] as const)('of %s is counted in bounded memory, and the last line still counts', (kind, isCut) => {
-    const story = storyOf([...flood(kind, length), alarm]);
-    const { entries } = story.members[0]!;
-    expect(entries.length).toBeLessThan(20_000);
-    expect(sum(entries, ({ count }) => count) + (story.droppedEvents ?? 0)).toBe(length + 1);
-    const { verdict, causes, cuts = [] } = judgeEvidence({ story });
-    expect([verdict, causes[0]?.trouble, cuts.length > 0]).toEqual(['FAIL', 'quota', isCut]);
-  });
+    ['slow-read warnings', 'slowReads', false],
+    ['rejected client connections', 'clients', false],
+    ['different unknown warnings', 'unknown', true],
+  ] as const)(
+    'with 45,000 %s is counted in bounded memory, and a NOSPACE alarm in the last line is still reported',
+    (_, kind, isCut) => {
+      const story = storyOf([...flood(kind, length), alarm]);
+      const { entries } = story.members[0]!;
+      expect(entries.length).toBeLessThan(20_000);
+      expect(sum(entries, ({ count }) => count) + (story.droppedEvents ?? 0)).toBe(length + 1);
+      const { verdict, causes, cuts = [] } = judgeEvidence({ story });
+      expect([verdict, causes[0]?.trouble, cuts.length > 0]).toEqual(['FAIL', 'quota', isCut]);
+    },
+  );
 
   it.each([
-    ['restarts', 60_000],
-    ['members', 501],
-  ] as const)('of %s drops the oldest events, and reports how many', (kind, count) => {
+    ['60,000 restarts of one member', 'restarts', 60_000],
+    ['the starts of 501 different members', 'members', 501],
+  ] as const)('with %s makes the log reader drop the oldest events, and report how many', (_, kind, count) => {
     const { members, droppedEvents } = storyOf(flood(kind, count));
     const kept = members.flatMap(({ lives }) => lives);
     expect(kept.at(-1)!.toMs).toBe(startMs + (count - 1) * 200);

@@ -29,27 +29,33 @@ function leakIn(output: string): string | null {
 
 const evidenceOnly = (evidence: Evidence): Promise<string> => Promise.resolve(JSON.stringify(evidence));
 
-it.each(positions)('redacts a secret at the position %j, and a second redaction changes nothing', (position) => {
-  for (const word of words) {
-    const shown = redact(`before ${secretAt(position, word)}\nafter`);
-    expect(shown).not.toMatch(canary);
-    expect(shown).toMatch(/^before .*\nafter$/s);
-    expect(redact(shown)).toBe(shown);
-  }
-});
+it.each(positions)(
+  'redaction removes a secret from text of the form %j, and a second redaction changes nothing',
+  (position) => {
+    for (const word of words) {
+      const shown = redact(`before ${secretAt(position, word)}\nafter`);
+      expect(shown).not.toMatch(canary);
+      expect(shown).toMatch(/^before .*\nafter$/s);
+      expect(redact(shown)).toBe(shown);
+    }
+  },
+);
 
 /** A parser splits the first of these at its spaces, and the second from its name. */
 const examples = ['"ETCD_ROOT_PASSWORD=qzj1 qzj 8041793265"', 'Authorization: Bearer qzj'];
 
-it.each(Object.entries(inputs))('keeps a secret in %s out of every output', async (name, input) => {
-  for (const [i, text] of examples.entries())
-    expect(leakIn(await check(name, Buffer.from(input(text)), [], i === 0 ? outputsOf : evidenceOnly))).toBeNull();
-  const flag = fc.constantFrom([], [/\.(?:log|txt)$/.test(name) ? '--log' : '--config']);
-  const property = fc.asyncProperty(padded, encoding, flag, async (text, encode, given) => {
-    expect(leakIn(await check(name, encode(input(text)), given, evidenceOnly))).toBeNull();
-  });
-  await fc.assert(property, { numRuns: cases(5, 100) });
-});
+it.each(Object.entries(inputs))(
+  'a secret planted in the sample input "%s" appears in no output of bench check',
+  async (name, input) => {
+    for (const [i, text] of examples.entries())
+      expect(leakIn(await check(name, Buffer.from(input(text)), [], i === 0 ? outputsOf : evidenceOnly))).toBeNull();
+    const flag = fc.constantFrom([], [/\.(?:log|txt)$/.test(name) ? '--log' : '--config']);
+    const property = fc.asyncProperty(padded, encoding, flag, async (text, encode, given) => {
+      expect(leakIn(await check(name, encode(input(text)), given, evidenceOnly))).toBeNull();
+    });
+    await fc.assert(property, { numRuns: cases(5, 100) });
+  },
+);
 
 it('keeps a secret in any line of a recorded file out of the evidence', async () => {
   const recorded = [...filesOf('golden/released/logs'), ...filesOf('outputs/etcdctl/recorded')];
@@ -108,6 +114,6 @@ it.each([
   ['--set', 'flags.discovery-password=qzj'],
   ['--target', 'etcd@https://me:qzj@mirror/etcd'],
   ['--prometheus-header', 'Authorization: Bearer qzj'],
-])('does not save the secret of %s %s in the command of a result', (...given) => {
+])('the command line that is saved with a result omits the secret "qzj" in %s %s', (...given) => {
   expect(leakIn(repeatingCommand(['run', 's', ...given], undefined).join(' '))).toBeNull();
 });

@@ -133,12 +133,28 @@ it('a suite report mentions only the loads and thresholds that actually ran', as
   await fc.assert(property, { examples, numRuns: 40 });
 });
 
-it.each<[Step['change'][], string]>([
-  [['none', 'byShortening'], 'h1, h2 and h3 are ready for workload xl'],
-  [['ofRate'], 'are ready for workload xl with rateFactor=0.1'],
-  [['byShortening'], 'passed the checks for workload xl (tested for 2 s)'],
-  [['none', 'toEditedCopy'], 'passed the checks for workload xl and workload copy.yaml'],
-])('a suite report names the workload that actually ran if its steps modify it: %s', async (list, claim) => {
+it.each<[string, Step['change'][], string]>([
+  [
+    'says "ready for workload xl" if one step ran it in full and another shortened it',
+    ['none', 'byShortening'],
+    'h1, h2 and h3 are ready for workload xl',
+  ],
+  [
+    'names the reduced rate if the only step ran workload xl at a tenth of its rate',
+    ['ofRate'],
+    'are ready for workload xl with rateFactor=0.1',
+  ],
+  [
+    'says "tested for 2 s" if the only step shortened workload xl',
+    ['byShortening'],
+    'passed the checks for workload xl (tested for 2 s)',
+  ],
+  [
+    'names both workloads if one step ran workload xl and another ran an edited copy',
+    ['none', 'toEditedCopy'],
+    'passed the checks for workload xl and workload copy.yaml',
+  ],
+])('the headline of a benchmark suite %s', async (_, list, claim) => {
   const { verdict } = await runSuite(list.map((change, i) => step(`step${i}`, change)));
   expect(verdict.meaning).toContain(claim);
 });

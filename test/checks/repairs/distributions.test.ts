@@ -76,9 +76,19 @@ function clusterLike({
   return { ...healthy, members, keyMarks: keys === undefined ? unseen('permission denied') : found(keys) };
 }
 
-it.each(looks)(
-  'the keys $keys, names $names, subject $subject and issuer $issuer identify the distribution $id',
-  (look) => {
+function describeClues({ keys, names, subject, issuer }: Look): string {
+  const clues = [
+    keys === undefined ? 'unreadable keys' : `key markers [${keys.join(', ')}]`,
+    names && `a member named ${names[0]}`,
+    subject && `the certificate subject "${subject}"`,
+    issuer && `the certificate issuer "${issuer}"`,
+  ];
+  return clues.filter(Boolean).join(' and ');
+}
+
+it.each(looks.map((look) => [describeClues(look), look.id, look] as const))(
+  'a cluster with %s is detected as the distribution "%s"',
+  (_clues, _id, look) => {
     expect(whoRuns(clusterLike(look)).map(({ id }) => id)).toEqual(look.id.split(' or '));
   },
 );
@@ -159,13 +169,13 @@ it('the printed upgrade and rollback steps for each distribution match the golde
   await expect(text.join('\n')).toMatchFileSnapshot('../../golden/upgrades.txt');
 });
 
-describe.each(known)('the distribution $id', (look) => {
+describe.each(known)('the repair steps that are printed for the distribution $id', (look) => {
   const repairs = Object.entries(printed(look));
   const ofCheck = repairs.flatMap(([repair, lines]) => (repair.startsWith('a restore') ? [] : lines));
   const isVendor = !/plain|kubeadm/.test(look.id);
 
   if (isVendor)
-    it('gets a documentation link and a way to preserve the data, but no destructive command written by bench', () => {
+    it('link to its documentation and preserve the data, but have no destructive command written by bench', () => {
       for (const [repair, lines] of repairs.filter(([repair]) => repair !== 'unused space')) {
         expect(lines.join('\n'), repair).toMatch(/follow .*: https:\/\//);
         expect(lines.join('\n'), repair).toMatch(/Copy verified|talosctl .* cp |Retain|snapshot of the etcd volume/);
@@ -179,20 +189,20 @@ describe.each(known)('the distribution $id', (look) => {
     });
 
   if (look.id.includes(' or '))
-    it('gets no pasteable command that would be wrong for another distribution', () => {
+    it('have no pasteable command that would be wrong for one of the possible distributions', () => {
       // Talos is defragmented like any etcd.
       const isCommon = (line: string): boolean =>
         look.id === 'talos or plain' && / (defrag|move-leader \w+)$/.test(line);
       expect(ofCheck.filter((line) => !line.startsWith('#') && !isCommon(line))).toEqual([]);
     });
 
-  it('gets comment lines that are harmless in a shell that executes them, as interactive zsh does', () => {
+  it('have only comment lines that are harmless in a shell that executes them, as interactive zsh does', () => {
     // There `#` is a command that fails, which skips the rest of an && chain, but not its own redirections and substitutions.
     const firsts = ofCheck.filter((line) => line.startsWith('#')).map((line) => line.split(' && ')[0]!);
     expect(firsts.filter((line) => /[<>`]|\$\(/.test(line))).toEqual([]);
   });
 
-  it('gets && chains that a POSIX shell can parse', () => {
+  it('have only && chains that a POSIX shell can parse', () => {
     for (const line of ofCheck.filter((each) => each.includes(' && ')))
       execFileSync('sh', ['-nc', line.replace(/^# [^:]*: /, '')]);
   });

@@ -81,12 +81,12 @@ it('leadership is moved only to a connected voter', () => {
 });
 
 it.each([
-  ['down', 'remove by-hand add by-hand promote'],
-  ['unstartedLearner', 'by-hand by-hand promote'],
-  ['learner', 'promote'],
-  ['learnerDown', 'remove by-hand add by-hand promote'],
-  ['unstarted', 'by-hand by-hand'],
-] as const)('replacing a member in the state %s plans the right steps, and needs no confirmation', (life, expected) => {
+  ['a voter that is down removes, re-adds and promotes it', 'down', 'remove by-hand add by-hand promote'],
+  ['a learner that never started has only manual steps and a promotion', 'unstartedLearner', 'by-hand by-hand promote'],
+  ['a running learner only promotes it', 'learner', 'promote'],
+  ['a learner that is down removes, re-adds and promotes it', 'learnerDown', 'remove by-hand add by-hand promote'],
+  ['a voter that never started has only manual steps', 'unstarted', 'by-hand by-hand'],
+] as const)('the plan to replace %s, and needs no confirmation', (_, life, expected) => {
   const evidence = withThird(life);
   const { steps } = replace(evidence, 'c');
   expect(steps.map((step) => step.do).join(' ')).toBe(expected);
@@ -94,33 +94,35 @@ it.each([
 });
 
 it.each<[string, Change, boolean]>([
-  ['has caught up', () => ({}), true],
-  ['died during the check', () => ({ later: null }), false],
-  ['is partitioned', status({ leaderId: null }), false],
-  ['is behind', status({ appliedIndex: 89_000 }), false],
-  ['has skipped writes', status({ revision: 1 }), false],
-])('isPromotable decides correctly for a learner that %s', (_, change, expected) => {
+  ['can be promoted if it has caught up', () => ({}), true],
+  ['cannot be promoted if it died during the check', () => ({ later: null }), false],
+  ['cannot be promoted if it is partitioned', status({ leaderId: null }), false],
+  ['cannot be promoted if it is behind', status({ appliedIndex: 89_000 }), false],
+  ['cannot be promoted if it has skipped writes', status({ revision: 1 }), false],
+])('a learner %s', (_, change, expected) => {
   const evidence = changed(withThird('learner'), 'c', change);
   expect(isPromotable(evidence, evidence.members[2]!)).toBe(expected);
 });
 
 it.each([
-  ['3.5.17', {}, 'learner-limit'],
-  ['3.6.4', {}, 'learner-limit'],
-  ['3.6.4', { 'max-learners': '2' }, undefined],
-])(
-  'an existing learner blocks a replacement on etcd %s with %j only at the learner limit',
-  (version, flags, expected) => {
-    const cluster = clusterOf({ a: 'up', b: 'up', c: 'down', d: 'learner' });
-    const evidence = changed(cluster, 'ab', (member) => ({ ...status({ version })(member), flags }));
-    expect(blockerOf(evidence, replace(evidence, 'c').steps)?.id).toBe(expected);
-  },
-);
+  ['blocks a member replacement on etcd 3.5.17, which allows only one learner', '3.5.17', {}, 'learner-limit'],
+  ['blocks a member replacement on etcd 3.6.4 with the default learner limit', '3.6.4', {}, 'learner-limit'],
+  [
+    'does not block a member replacement on etcd 3.6.4 with --max-learners=2',
+    '3.6.4',
+    { 'max-learners': '2' },
+    undefined,
+  ],
+])('an existing learner %s', (_, version, flags, expected) => {
+  const cluster = clusterOf({ a: 'up', b: 'up', c: 'down', d: 'learner' });
+  const evidence = changed(cluster, 'ab', (member) => ({ ...status({ version })(member), flags }));
+  expect(blockerOf(evidence, replace(evidence, 'c').steps)?.id).toBe(expected);
+});
 
 it.each([
-  ['3.5.19', true],
-  ['3.5.20', false],
-])('a replacement on etcd %s warns that the promotion is not persisted: %s', (version, expected) => {
+  ['on etcd 3.5.19 warns that the promotion of the learner is not persisted', '3.5.19', true],
+  ['on etcd 3.5.20 has no warning about an unpersisted learner promotion', '3.5.20', false],
+])('a member replacement %s', (_, version, expected) => {
   const { notes } = replace(changed(withThird('down'), 'ab', status({ version })), 'c');
   expect(notes.join().includes('3.5.26')).toBe(expected);
 });

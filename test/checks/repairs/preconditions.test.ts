@@ -40,41 +40,57 @@ function scene({ version = '3.7.1', inUseMib = 100, freeMib = 1000, backend = {}
 const stale = { version: '3.5.1', inUseMib: 990, freeMib: 2000, backend: { compactedRevisions: 500 } };
 
 it.each<[string, State, string]>([
-  ['all of them are known to be met', {}, ''],
-  ['the disk is too small', { freeMib: 100 }, 'blocks disk-space'],
+  ['is allowed when all its preconditions are known to be met', {}, ''],
+  ['is blocked when the disk is too small', { freeMib: 100 }, 'blocks disk-space'],
   [
-    'a compaction may make the new database file fit on the disk',
+    'has its disk space marked as unknown when a compaction may make the new database file fit',
     { freeMib: 100, compactsFirst: true },
     'unknown disk-space',
   ],
-  ['the free disk space is unknown', { freeMib: null, version: '3.5.1' }, 'unknown disk-space'],
   [
-    'a crash on a full disk would cost the quorum',
+    'has its disk space marked as unknown when the free space cannot be read',
+    { freeMib: null, version: '3.5.1' },
+    'unknown disk-space',
+  ],
+  [
+    'needs a confirmation when the free space is unknown, and a crash on a full disk would cost the quorum',
     { freeMib: null, version: '3.5.16', isOneDown: true, isAlarmRaised: true },
     'confirm disk-space',
   ],
   [
-    'the etcd version does not crash on a full disk',
+    'needs no confirmation for unknown free space on etcd 3.5.17, which does not crash on a full disk',
     { freeMib: null, version: '3.5.17', isOneDown: true, isAlarmRaised: true },
     'unknown disk-space',
   ],
-  ['writes still work, and the quorum needs every running voter', { isOneDown: true }, 'blocks spare-voter'],
-  ['a snapshot is streamed', { backend: { snapshotStreams: 1 } }, 'blocks no-snapshot'],
-  ['there are no metrics', { backend: null }, 'unknown no-snapshot'],
   [
-    'the metrics of 3.6.4 may not show a snapshot stream',
+    'is blocked when writes still work, and the quorum needs every running voter',
+    { isOneDown: true },
+    'blocks spare-voter',
+  ],
+  ['is blocked while the member streams a snapshot', { backend: { snapshotStreams: 1 } }, 'blocks no-snapshot'],
+  ['cannot rule out a snapshot stream when there are no metrics', { backend: null }, 'unknown no-snapshot'],
+  [
+    'cannot rule out a snapshot stream on etcd 3.6.4 when an extra read transaction is open',
     { version: '3.6.4', backend: { readTransactions: 2 } },
     'unknown no-snapshot',
   ],
-  ['live data fills the file', { inUseMib: 990, freeMib: 100 }, 'pointless reclaimable-space'],
-  ['etcd 3.5 may report freed pages as in use', stale, 'unknown reclaimable-space'],
   [
-    'etcd 3.5 may overstate the size in use so much that the new file would fit',
+    'is reported as pointless when live data fills the database file',
+    { inUseMib: 990, freeMib: 100 },
+    'pointless reclaimable-space',
+  ],
+  ['has an unknown gain when etcd 3.5 may report freed pages as in use', stale, 'unknown reclaimable-space'],
+  [
+    'needs a confirmation of disk space when the new file fits only if etcd 3.5 overstates the size in use',
     { ...stale, freeMib: 500 },
     'unknown reclaimable-space,confirm disk-space',
   ],
-  ['a defragmented follower is no smaller', { ...stale, isAfterFollower: true }, 'pointless reclaimable-space'],
-])('the preconditions of a defragmentation are judged correctly when %s', (_, state, expected) => {
+  [
+    'is reported as pointless when an already defragmented follower is no smaller',
+    { ...stale, isAfterFollower: true },
+    'pointless reclaimable-space',
+  ],
+])('a defragmentation %s', (_, state, expected) => {
   const { evidence, steps, done } = scene(state);
   const unmet = unmetPreconditions(evidence, steps, done).map(
     (each) => `${each.state === 'unknown' && each.confirmations.length > 0 ? 'confirm' : each.state} ${each.id}`,
@@ -95,12 +111,20 @@ const follower = (appliedIndex: number, gauge?: string): Partial<MemberEvidence>
 
 // The leader advances from 90,000 to 90,100 during the check.
 it.each<[string, Partial<MemberEvidence>, boolean]>([
-  ['lacks only the writes in flight', follower(90_000), false],
-  ['is behind', follower(89_900), true],
-  ['was saved just before the leader', { ...follower(89_900), savedState: 'up' }, false],
-  ['receives a Raft snapshot', follower(90_000, 'etcd_network_snapshot_receive_inflights_total{From="a1"}'), true],
-  ['applies a Raft snapshot', follower(90_000, 'etcd_server_snapshot_apply_in_progress_total'), true],
-])('a follower may be defragmented only if it has caught up; this one %s', (_, change, isBlocked) => {
+  ['allowed if it lacks only the writes in flight', follower(90_000), false],
+  ['blocked if it is behind the leader', follower(89_900), true],
+  [
+    'allowed if it seems behind only because its status was saved before that of the leader',
+    { ...follower(89_900), savedState: 'up' },
+    false,
+  ],
+  [
+    'blocked while it receives a Raft snapshot',
+    follower(90_000, 'etcd_network_snapshot_receive_inflights_total{From="a1"}'),
+    true,
+  ],
+  ['blocked while it applies a Raft snapshot', follower(90_000, 'etcd_server_snapshot_apply_in_progress_total'), true],
+])('the defragmentation of a follower is %s', (_, change, isBlocked) => {
   const evidence = withMember(1, () => change);
   const steps: RepairStep[] = [{ do: 'defragment', member: evidence.members[1]! }];
   expect(blockerOf(evidence, steps)?.id).toBe(isBlocked ? 'caught-up' : undefined);
