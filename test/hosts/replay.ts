@@ -66,8 +66,8 @@ export async function replayHistories({
   for (const { events } of fc.sample(histories, { seed, numRuns: 500, unbiased: true }))
     if (sample.length < 10 && (await isWorthReplaying(replayable(events)))) sample.push(replayable(events));
   useLab({ systemd: true });
-  it.for(sample.map((events, i) => ({ events, i })))(
-    'random history $i has the same outcome on real hosts as in the repair model',
+  it.for(sample.map((events) => ({ events })))(
+    'random history %$ has the same outcome on real hosts as in the repair model',
     async ({ events }) => {
       const replay = new Replay(hasAuth ? ' --user root:secret' : '');
       await replay.setUp(binary);
