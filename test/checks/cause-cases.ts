@@ -133,38 +133,50 @@ const short = { late, waitMs: 200, thresholds: { maxLatencyMs: 100 } };
 
 export const lateCases: readonly { what: string; scene: Scene; cause: string | null }[] = [
   {
-    what: 'a slow fsync then',
+    what: 'slow WAL fsyncs at the same time',
     scene: { late, member: during(7, 10)({ walFsyncP99Ms: 600 }) },
     cause: 'wal-fsync-latency',
   },
-  { what: 'one that is too small', scene: { late, member: during(7, 10)({ walFsyncP99Ms: 40 }) }, cause: null },
-  { what: 'one at another time', scene: { late, member: during(1, 5)({ walFsyncP99Ms: 600 }) }, cause: null },
-  { what: 'one that is always so slow', scene: { late, member: () => ({ walFsyncP99Ms: 600 }) }, cause: null },
   {
-    what: 'a slow commit',
+    what: 'a WAL fsync delay that is too small to explain them',
+    scene: { late, member: during(7, 10)({ walFsyncP99Ms: 40 }) },
+    cause: null,
+  },
+  {
+    what: 'slow WAL fsyncs at a different time',
+    scene: { late, member: during(1, 5)({ walFsyncP99Ms: 600 }) },
+    cause: null,
+  },
+  {
+    what: 'WAL fsyncs that are equally slow while requests are fast',
+    scene: { late, member: () => ({ walFsyncP99Ms: 600 }) },
+    cause: null,
+  },
+  {
+    what: 'slow backend commits',
     scene: { late, member: during(7, 10)({ backendCommitP99Ms: 600 }) },
     cause: 'backend-commit-latency',
   },
-  { what: 'steal', scene: { late, host: during(7, 10)({ stealFraction: 0.6 }) }, cause: 'cpu-steal' },
-  { what: 'a little steal', scene: { late, host: () => ({ stealFraction: 0.03 }) }, cause: null },
+  { what: '60 percent CPU steal', scene: { late, host: during(7, 10)({ stealFraction: 0.6 }) }, cause: 'cpu-steal' },
+  { what: 'a constant 3 percent CPU steal', scene: { late, host: () => ({ stealFraction: 0.03 }) }, cause: null },
   {
-    what: 'a full host, which is denied a part of its CPU',
+    what: 'a CPU-saturated host with 18 percent CPU steal',
     scene: { ...short, host: during(7, 10)({ cpuFraction: 0.82, stealFraction: 0.18 }) },
     cause: 'host-cpu',
   },
-  { what: 'a full host', scene: { ...short, host: during(7, 10)({ cpuFraction: 1 }) }, cause: 'host-cpu' },
+  { what: 'a CPU-saturated host', scene: { ...short, host: during(7, 10)({ cpuFraction: 1 }) }, cause: 'host-cpu' },
   {
-    what: 'a full host, and fsyncs that take longer than CPU waits explain',
+    what: 'a CPU-saturated host, and fsyncs that take longer than CPU waits explain',
     scene: { ...short, host: during(7, 10)({ cpuFraction: 1 }), member: during(7, 10)({ walFsyncP99Ms: 250 }) },
     cause: 'wal-fsync-latency',
   },
   {
-    what: 'a full host, and fsyncs that wait for a core',
+    what: 'a CPU-saturated host, and fsyncs that wait for a core',
     scene: { ...short, host: during(7, 10)({ cpuFraction: 1 }), member: during(7, 10)({ walFsyncP99Ms: 60 }) },
     cause: 'host-cpu',
   },
   {
-    what: 'a full host, and moderately slow fsyncs in the second before',
+    what: 'a CPU-saturated host, and moderately slow fsyncs in the second before',
     scene: {
       ...short,
       late: [8, 9],
@@ -173,10 +185,18 @@ export const lateCases: readonly { what: string; scene: Scene; cause: string | n
     },
     cause: 'host-cpu',
   },
-  { what: 'a full host, but far too long', scene: { late, host: during(7, 10)({ cpuFraction: 1 }) }, cause: null },
-  { what: 'a host that is always full', scene: { ...short, host: () => ({ cpuFraction: 1 }) }, cause: null },
   {
-    what: 'a stop of bench',
+    what: 'a CPU-saturated host, and delays too long for CPU waits',
+    scene: { late, host: during(7, 10)({ cpuFraction: 1 }) },
+    cause: null,
+  },
+  {
+    what: 'a host whose CPUs are also saturated while requests are fast',
+    scene: { ...short, host: () => ({ cpuFraction: 1 }) },
+    cause: null,
+  },
+  {
+    what: 'a pause of the load generator',
     scene: { late, generator: during(7, 10)({ stoodStillMs: 900 }) },
     cause: 'generator-stopped',
   },
@@ -201,7 +221,7 @@ export const lateCases: readonly { what: string; scene: Scene; cause: string | n
     cause: 'clients',
   },
   {
-    what: 'too much for the server',
+    what: 'a constant backlog of pending proposals',
     scene: { late: [0, 20], replyMs: 900, member: () => ({ proposalsPending: 30 }) },
     cause: 'overload',
   },

@@ -8,23 +8,8 @@ function judged(scene: Scene) {
 
 describe('the cause that bench run reports', () => {
   const late = [8, 10] as const;
-  // The labels of the shared cases are also keys in golden files, so the terse ones are spelled out here.
-  const spelledOut: Readonly<Record<string, string>> = {
-    'a slow fsync then': 'slow WAL fsyncs at the same time',
-    'one that is too small': 'a WAL fsync delay that is too small to explain them',
-    'one at another time': 'slow WAL fsyncs at a different time',
-    'one that is always so slow': 'WAL fsyncs that are equally slow while requests are fast',
-    'a slow commit': 'slow backend commits',
-    steal: '60 percent CPU steal',
-    'a little steal': 'a constant 3 percent CPU steal',
-    'a full host, but far too long': 'a CPU-saturated host, if the delays are too long for CPU waits',
-    'a host that is always full': 'a host whose CPUs are also saturated while requests are fast',
-    'a stop of bench': 'a pause of the load generator',
-    'too much for the server': 'a constant backlog of pending proposals',
-  };
   for (const { what, scene, cause } of lateCases) {
-    const situation = spelledOut[what] ?? what.replace('a full host', 'a CPU-saturated host');
-    it(`for slow requests with ${situation} is ${cause === null ? 'left undetermined' : `"${cause}"`}`, () => {
+    it(`for slow requests with ${what} is ${cause === null ? 'left undetermined' : `"${cause}"`}`, () => {
       const { verdict, causes } = judged(scene);
       // It may pass without these.
       expect(verdict).toBe({ 'cpu-steal': 'INCONCLUSIVE', 'generator-stopped': 'INVALID' }[cause ?? ''] ?? 'FAIL');

@@ -95,24 +95,24 @@ export const clientCases: readonly ClientCase[] = [
     facts: /^linearizable reads .* infra2: .* 8 s/,
   },
   {
-    what: 'a member knows no token',
+    what: 'one member rejects the auth token as invalid',
     says: { reads: 'fail' },
     evidence: withMember(2, () => ({ reads: found({ linearizable: noToken, serializable: noToken }) })),
     facts: /^infra3 rejects .* other members .*"invalid auth token"/,
   },
   {
-    what: 'the user may read nothing',
+    what: 'all members deny the user permission to read',
     says: {},
     evidence: withAll(() => ({ reads: found({ linearizable: denied, serializable: denied }) })),
   },
   {
-    what: 'one member alone refuses the user',
+    what: 'only one member denies the user permission to read',
     says: { reads: 'fail' },
     evidence: withMember(2, () => ({ reads: found({ linearizable: denied, serializable: denied }) })),
     facts: /^infra3 rejects .*"permission denied"/,
   },
   {
-    what: 'a member was asked without the password, and sees the user of the client certificate',
+    what: 'a member that was queried without the password denies reads to the client certificate user',
     says: {},
     evidence: withMember(2, () => ({
       endpoint: 'https://127.0.0.1:32379',
@@ -120,7 +120,7 @@ export const clientCases: readonly ClientCase[] = [
     })),
   },
   {
-    what: 'values are too large',
+    what: 'many Puts are rejected with InvalidArgument, as for oversized values',
     says: { refusals: 'warn' },
     evidence: refusing(
       90_000,
@@ -136,13 +136,13 @@ export const clientCases: readonly ClientCase[] = [
     facts: /^infra1, infra2 and infra3 advertise http:\/\/0\.0\.0\.0:2379/,
   },
   {
-    what: 'transactions are too long',
+    what: 'many transactions are rejected with InvalidArgument, as for too many operations',
     says: { refusals: 'warn' },
     evidence: refusing(90_000, { method: 'Txn', code: 'InvalidArgument', count: 9_000 }),
     facts: /Txn .*InvalidArgument.: 9,000 of 90,000 since/,
   },
   {
-    what: 'somebody mistyped a transaction last year, and watchers of Kubernetes were refused',
+    what: 'a tiny share of all transactions since startup failed with InvalidArgument or Unavailable',
     says: {},
     evidence: refusing(
       40_000_000,
@@ -151,13 +151,13 @@ export const clientCases: readonly ClientCase[] = [
     ),
   },
   {
-    what: 'a client lists everything, again and again',
+    what: 'an unidentified client repeatedly lists all keys',
     says: { 'bulk-reads': 'warn' },
     evidence: withMember(1, newMetrics({ service: { ...service, lately: [bulk, bulk] } })),
     facts: /infra2 sent 124 MiB/,
   },
   {
-    what: 'a client lists everything once, and a backup is saved',
+    what: 'a client lists all keys once, and a backup is saved',
     says: {},
     evidence: withMember(
       1,
@@ -171,7 +171,7 @@ export const clientCases: readonly ClientCase[] = [
     facts: /^infra4 is receiving .* one more failure/,
   },
   {
-    what: 'a new voter loads its first snapshot, which the leader has tried to send before it was started',
+    what: 'a new voter loads its first snapshot, after transfers failed before the voter was started',
     says: { 'first-snapshot': 'warn' },
     evidence: joining(1, 7, 0),
     facts: /^infra4 is receiving .* one more failure/,
@@ -186,7 +186,7 @@ export const clientCases: readonly ClientCase[] = [
     facts: /^infra4 is receiving .* one more failure/,
   },
   {
-    what: 'the first snapshot never arrives',
+    what: 'every snapshot transfer to a new voter fails',
     says: { 'first-snapshot': 'fail' },
     evidence: joining(0, 198),
     facts: /infra4 never arrives: .*infra1.* 198 times/,
@@ -203,19 +203,19 @@ export const clientCases: readonly ClientCase[] = [
     evidence: withMember(1, newMetrics({ leaderChanges: 90, service: { ...service, leaderMoves: 88 } })),
   },
   {
-    what: 'a downgrade was forgotten',
+    what: 'a downgrade from 3.5 to 3.4 was enabled and never carried out',
     says: { downgrade: 'fail' },
     evidence: { ...healthy, downgrade: found({ to: '3.4' }) },
     facts: /no member runs 3\.4\. .* fail to start/,
   },
   {
-    what: 'a downgrade of 3.6 was forgotten',
+    what: 'a downgrade from 3.6 to 3.5 was enabled and never carried out',
     says: { downgrade: 'warn' },
     evidence: { ...withAll(() => newStatus({ version: '3.6.4' })), downgrade: found({ to: '3.5' }) },
     facts: /no member runs 3\.5$/,
   },
   {
-    what: 'one client lists everything, again and again',
+    what: 'one identified client process repeatedly lists all keys',
     says: { 'bulk-reads': 'warn', 'heavy-client': 'warn' },
     evidence: {
       ...withMember(1, newMetrics({ service: { ...service, lately: [bulk, bulk] } })),
@@ -224,7 +224,7 @@ export const clientCases: readonly ClientCase[] = [
     facts: /^10\.0\.0\.9 \(python3 list\.py, process 812\) reads 30 MiB\/s, 99\.01 % .* infra2/,
   },
   {
-    what: 'a script lists everything, each time with a new connection',
+    what: 'a script repeatedly lists all keys, each time on a new connection',
     says: { 'bulk-reads': 'warn', 'heavy-client': 'warn' },
     evidence: {
       ...withMember(1, newMetrics({ service: { ...service, lately: [bulk, bulk] } })),
@@ -233,7 +233,7 @@ export const clientCases: readonly ClientCase[] = [
     facts: /^10\.0\.0\.9 reads at least 2 MiB\/s, 87 %/,
   },
   {
-    what: 'somebody else than the clients here reads much',
+    what: 'none of the observed clients accounts for the large reads',
     says: { 'bulk-reads': 'warn' },
     evidence: {
       ...withMember(1, newMetrics({ service: { ...service, lately: [bulk, bulk] } })),
@@ -251,12 +251,12 @@ export const clientCases: readonly ClientCase[] = [
     facts: /^10\.0\.0\.9 \(haproxy, 2 processes, a proxy\) has 1,000 connections .* 92 %/,
   },
   {
-    what: 'an API server has a connection for each of many kinds',
+    what: 'a Kubernetes API server has 1,500 connections for its many resource kinds',
     says: {},
     evidence: { ...healthy, ...clientsWith({ host: 'api-server', connections: 1_500 }) },
   },
   {
-    what: 'one client takes the last connections',
+    what: 'the connections of one client use up the file descriptors of a member',
     says: { connections: 'fail', 'heavy-client': 'warn' },
     evidence: {
       ...withMember(1, (each) =>
@@ -267,41 +267,41 @@ export const clientCases: readonly ClientCase[] = [
     facts: /^10\.0\.0\.9 has 800 connections .* 90 %/,
   },
   {
-    what: 'events wait for one client, while others get theirs',
+    what: 'watch events stay queued for one watcher, while other watchers receive theirs',
     says: { 'slow-watchers': 'warn' },
     evidence: stuckWatch,
     facts: /128 events .* infra2/,
   },
   {
-    what: 'a client reads far fewer events than wait for it',
+    what: 'a client reads watch events far more slowly than they queue up',
     says: { 'slow-watchers': 'warn' },
     evidence: withBacklogs([700, 80_000, 0], [722, 87_000, 500], [722, 99_000, 1_500]),
     facts: /99,000 events .* infra2/,
   },
   {
-    what: 'each put fills the queue of a client with 900 watches, who reads at once',
+    what: 'each put briefly fills the event queue of a fast client with 900 watches',
     says: {},
     evidence: withBacklogs([900, 643, 45_606], [900, 605, 74_550], [900, 757, 102_341]),
   },
   {
-    what: 'etcd counts slow watches for which nothing waits',
+    what: 'etcd reports slow watchers, but no pending events',
     says: {},
     evidence: withBacklogs([293, 0, 500], [293, 0, 500], [293, 0, 500]),
   },
   {
-    what: 'a client does not read its watch',
+    what: 'a client does not read its watch stream',
     says: { 'heavy-client': 'warn', 'slow-watchers': 'warn' },
     evidence: { ...stuckWatch, ...clientsWith({ unread: 1 }) },
     facts: /^10\.0\.0\.9 does not read .* infra2/,
   },
   {
-    what: 'a client on another machine does not read its watch',
+    what: 'a client on another host does not read its watch stream',
     says: { 'heavy-client': 'warn' },
     evidence: { ...slowWatch, ...clientsWith({ silent: 1 }) },
     facts: /^10\.0\.0\.9 probably does not read .* infra2/,
   },
   {
-    what: 'clients wait for events that do not come',
+    what: 'a client connection is idle, and etcd reports no slow watchers',
     says: {},
     evidence: { ...healthy, ...clientsWith({ silent: 1, unread: 1 }) },
   },

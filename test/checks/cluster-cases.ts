@@ -272,9 +272,9 @@ export interface ClusterCase {
 }
 
 export const clusterCases: readonly ClusterCase[] = [
-  { what: 'a member is away', says: { members: 'fail', 'quorum-margin': 'fail' }, evidence: withAway(2) },
+  { what: 'one of three members is down', says: { members: 'fail', 'quorum-margin': 'fail' }, evidence: withAway(2) },
   {
-    what: 'two members are away',
+    what: 'two of three members are down',
     says: { members: 'fail', 'quorum-margin': 'fail', leader: 'fail' },
     evidence: {
       ...withAway(1, 2),
@@ -285,12 +285,12 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'members follow two leaders',
+    what: 'members disagree about who the leader is',
     says: { leader: 'fail', 'quorum-margin': 'fail' },
     evidence: withMember(2, () => newStatus({ leaderId: 'a2' })),
   },
   {
-    what: 'the quota is full of unused space',
+    what: 'the database has reached its quota and is mostly fragmented free space',
     says: { alarms: 'fail', 'quota-used': 'fail', fragmentation: 'warn' },
     evidence: {
       ...withAll(() => newStatus({ dbSizeBytes: 2048 * mib, dbSizeInUseBytes: 300 * mib })),
@@ -298,12 +298,12 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'there is room again, and the alarm is still raised',
+    what: 'space has been freed, but the NOSPACE alarm is still raised',
     says: { alarms: 'fail' },
     evidence: { ...healthy, alarms: found([{ memberId: 'a2', name: 'NOSPACE' }]) },
   },
   {
-    what: 'the quota fills with history',
+    what: 'uncompacted revisions bring the database close to its quota',
     says: { 'quota-used': 'warn', 'history-kept': 'warn' },
     evidence: withAll((each) => ({
       ...newStatus({ dbSizeBytes: 1700 * mib, dbSizeInUseBytes: 1690 * mib, revision: 9_000_000 }),
@@ -311,7 +311,7 @@ export const clusterCases: readonly ClusterCase[] = [
     })),
   },
   {
-    what: 'events fill the database',
+    what: 'Kubernetes events fill the database',
     says: { 'quota-used': 'warn' },
     evidence: {
       ...withAll(() => newStatus({ dbSizeBytes: 1700 * mib, dbSizeInUseBytes: 1690 * mib })),
@@ -329,7 +329,7 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'the quota fills with what a lock writes',
+    what: 'frequent writes to one lock key bring the database close to its quota',
     says: { 'quota-used': 'warn', 'heavy-writer': 'warn' },
     evidence: {
       ...withAll(() => newStatus({ dbSizeBytes: 1700 * mib, dbSizeInUseBytes: 1690 * mib })),
@@ -337,7 +337,7 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'a slow disk has to write what an operator reports',
+    what: 'an operator constantly updates one object, and the leader has a slow disk',
     says: { 'wal-fsync-latency': 'warn', 'heavy-writer': 'warn' },
     evidence: {
       ...withMember(0, newMetrics({ walFsync: { count: 50_000, p99Ms: 38 } })),
@@ -345,7 +345,7 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'a secret hardly fits into a request',
+    what: 'a Kubernetes Secret is close to the request size limit',
     says: { 'object-size': 'warn' },
     evidence: {
       ...healthy,
@@ -370,7 +370,7 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'two members lost their disks, and made a new cluster beside the only one with the data',
+    what: 'two members lost their disks and formed a new cluster, and only the third has the old data',
     says: { corruption: 'fail' },
     evidence: { ...withMember(1, () => ({ hash: otherHash })), keySets: keySetsOf({ own: 9_000, othersOwn: 75 }) },
   },
@@ -380,7 +380,7 @@ export const clusterCases: readonly ClusterCase[] = [
     evidence: { ...withMember(1, () => ({ hash: otherHash })), keySets: keySetsOf({ own: 9_000, othersOwn: 0 }) },
   },
   {
-    what: 'a member differs, and has a key that the others lack',
+    what: 'a member has a different hash, and a key that the others lack',
     says: { corruption: 'fail' },
     evidence: {
       ...withMember(1, () => ({ hash: otherHash })),
@@ -406,12 +406,12 @@ export const clusterCases: readonly ClusterCase[] = [
     }),
   },
   {
-    what: 'the keys of members that differ cannot be read',
+    what: 'the hashes of members differ, and their keys cannot be read',
     says: { corruption: 'fail' },
     evidence: { ...withMember(1, () => ({ hash: otherHash })), keySets: unseen('etcdserver: permission denied') },
   },
   {
-    what: 'a member answers no client, and holds other data',
+    what: 'a member times out on status requests, and has a different hash',
     says: { corruption: 'fail' },
     evidence: {
       ...withMember(1, () => ({
@@ -427,12 +427,12 @@ export const clusterCases: readonly ClusterCase[] = [
     evidence: withMember(1, newUse({ openFiles: 897, openFilesMax: 1_024 })),
   },
   {
-    what: 'clients log in for every second request',
+    what: 'clients authenticate for every second request',
     says: { logins: 'warn' },
     evidence: withAll(newUse({ logins: 400_000, requests: 1_240_000 })),
   },
   {
-    what: 'a script that logs in for each request was started today',
+    what: 'a script that authenticates for each request was started recently',
     says: { logins: 'warn' },
     evidence: withMember(1, newUse({ logins: 90_000, requests: 900_000_000, lately: { logins: 11, requests: 24 } })),
   },
@@ -459,12 +459,12 @@ export const clusterCases: readonly ClusterCase[] = [
     ),
   },
   {
-    what: 'a good week hides that the disk of the leader is slow now',
+    what: "the leader's disk is slow now, although its fsync p99 since startup is good",
     says: { 'wal-fsync-latency': 'warn' },
     evidence: withLately([[2_136, 3]], [[38, 3]], [[2, 3]]),
   },
   {
-    what: 'clients use up the CPU of a member, and its syncs wait for it',
+    what: 'clients saturate the CPU of a member, which delays its WAL fsyncs',
     says: { cpu: 'warn', 'wal-fsync-latency': 'warn' },
     evidence: {
       ...healthy,
@@ -486,17 +486,17 @@ export const clusterCases: readonly ClusterCase[] = [
     evidence: withMember(2, newMetrics({ walFsync: { count: 50_000, p99Ms: 38 } })),
   },
   {
-    what: 'a member stands still behind the others',
+    what: 'the applied index of a member is stalled far behind the others',
     says: { 'member-behind': 'warn' },
     evidence: withMember(2, () => newStatus({ appliedIndex: 20_000 })),
   },
   {
-    what: 'members are far from each other',
+    what: 'peer round trips are consistently slow',
     says: { 'round-trip': 'warn', elections: 'warn' },
     evidence: withMember(0, newMetrics({ peers: farPeers, leaderChanges: 200 })),
   },
   {
-    what: 'a link stalls now and then',
+    what: 'a peer link stalls intermittently',
     says: { 'round-trip': 'warn' },
     evidence: withMember(
       0,
@@ -506,19 +506,19 @@ export const clusterCases: readonly ClusterCase[] = [
     ),
   },
   {
-    what: 'a clock is ahead',
+    what: 'the clock of a member is 4 s ahead',
     says: { clocks: 'warn' },
     evidence: withMember(1, () => ({ clockAheadMs: found(4_200) })),
   },
   {
-    what: 'a certificate ends this week',
+    what: 'a peer certificate expires in three days',
     says: { certificates: 'fail' },
     evidence: withMember(1, () => ({
       certificates: [certificate("infra2's peer port", '2026-05-04')],
     })),
   },
   {
-    what: 'a member has a certificate for the address that it had before',
+    what: 'the peer certificate of a member lacks its current IP address',
     says: { certificates: 'fail', leader: 'fail', 'peer-connections': 'fail', 'quorum-margin': 'fail' },
     evidence: {
       ...healthy,
@@ -536,14 +536,14 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'Go clients find no name in a certificate',
+    what: 'a certificate has the hostname only in its CN, which Go clients ignore',
     says: { certificates: 'warn' },
     evidence: withMember(1, ({ certificates: [of] }) => ({
       certificates: [{ ...of!, lacks: ['the subject alternative name infra2 (the CN does not count)'] }],
     })),
   },
   {
-    what: 'certificates are for servers only',
+    what: 'certificates allow server authentication only, but are also used as client certificates',
     says: { certificates: 'warn' },
     evidence: withAll(({ certificates: [of] }) => ({
       certificates: [
@@ -552,7 +552,7 @@ export const clusterCases: readonly ClusterCase[] = [
     })),
   },
   {
-    what: 'an upgrade was never finished and a learner forgotten',
+    what: 'members run mixed versions, and a learner was never promoted',
     says: { membership: 'warn' },
     evidence: {
       ...healthy,
@@ -563,7 +563,7 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'the newest backup is old and cut short',
+    what: 'the newest backup is old and truncated',
     says: { 'backup-age': 'warn', 'backup-integrity': 'fail' },
     evidence: {
       ...healthy,
@@ -575,17 +575,17 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'the newest backup is of a member with damaged pages',
+    what: 'the newest backup contains corrupt database pages',
     says: { 'backup-integrity': 'fail' },
     evidence: { ...healthy, backup: found({ ...backup, damage: 'page 12 is empty', hasDamagedPages: true }) },
   },
   {
-    what: 'the newest backup is of a member that has lost its data',
+    what: 'the newest backup contains no keys',
     says: { 'backup-integrity': 'warn' },
     evidence: { ...healthy, backup: found({ ...backup, keys: 0 }) },
   },
   {
-    what: 'an older backup than the newest was restored',
+    what: 'the newest backup has a higher revision than the cluster, as after restoring an older backup',
     says: { 'backup-revision': 'warn' },
     evidence: { ...healthy, backup: found({ ...backup, revision: 12_000_000 }) },
   },
@@ -614,12 +614,12 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'nobody saves a backup',
+    what: 'the backup directory contains no snapshot',
     says: { 'backup-age': 'fail' },
     evidence: { ...healthy, backup: unseen('/backup contains no snapshot (*.db)') },
   },
   {
-    what: 'nights are bad and the quota ends soon',
+    what: 'Prometheus shows slow fsyncs and elections at night, and growth that will soon reach the quota',
     says: { 'worst-hour-disk': 'warn', 'worst-hour-elections': 'warn', 'quota-forecast': 'warn' },
     evidence: {
       ...healthy,
@@ -632,7 +632,7 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'an old backup was restored on Tuesday',
+    what: 'Prometheus shows a drop in the revision, as after restoring an old backup',
     says: { 'revision-fall': 'warn' },
     evidence: {
       ...healthy,
@@ -640,7 +640,7 @@ export const clusterCases: readonly ClusterCase[] = [
     },
   },
   {
-    what: 'Prometheus wants a password',
+    what: 'Prometheus rejects queries with HTTP 401',
     says: { prometheus: 'warn' },
     evidence: {
       ...healthy,

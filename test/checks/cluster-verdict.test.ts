@@ -103,17 +103,17 @@ describe('the diagnosis of a cluster', () => {
   );
 
   it.each([
-    ['c is down', 'members', ['c']],
-    ['c is down, one of five', 'members', ['c']],
-    ['c is down, and the voter that was to replace it never started', 'members', ['c', 'http://10.0.0.4:2380']],
-    ['c has a new peer address', 'peer-connections', ['c']],
-    ['c was started as new', 'outsiders', ['http://10.0.0.3:2380']],
+    ['member c of three is down', 'members', ['c']],
+    ['member c of five is down', 'members', ['c']],
+    ['member c is down, and the voter that was to replace it never started', 'members', ['c', 'http://10.0.0.4:2380']],
+    ['member c has a new peer address, and the others dial the old one', 'peer-connections', ['c']],
+    ['member c was bootstrapped as a new cluster instead of joining', 'outsiders', ['http://10.0.0.3:2380']],
     ['there are two voters', 'quorum-margin', []],
     ['a member is corrupt', 'corruption', ['infra2']],
-    ['the quota fills with history', 'space-quota', []],
+    ['uncompacted revisions bring the database close to its quota', 'space-quota', []],
     ["a follower's disk is slow", 'wal-fsync-latency', ['infra3']],
-    ['a member stands still behind the others', 'member-behind', ['infra3']],
-    ['clients log in for every second request', 'logins', []],
+    ['the applied index of a member is stalled far behind the others', 'member-behind', ['infra3']],
+    ['clients authenticate for every second request', 'logins', []],
   ])(
     'for the scenario "%s" names the check "%s" as the first cause, with the affected members %j',
     (name, id, members) => {
@@ -167,7 +167,7 @@ it('no defragmentation is advised while a member is down', () => {
       .findings.find(({ id }) => id === 'fragmentation')!
       .commands.filter((command) => command.endsWith(' defrag')).length;
   expect(commandsFor(healthy)).toBe(3);
-  expect(commandsFor(clusterCases.find(({ what }) => what === 'a member is away')!.evidence)).toBe(0);
+  expect(commandsFor(clusterCases.find(({ what }) => what === 'one of three members is down')!.evidence)).toBe(0);
 });
 
 it('checks whose evidence is missing are skipped, not passed', () => {

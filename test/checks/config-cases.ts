@@ -53,7 +53,7 @@ export const configCases: readonly ConfigCase[] = [
     says: { 'known-flags': 'fail' },
   },
   {
-    what: "etcd's YAML with a key that etcd ignores, and a name to listen at",
+    what: 'an etcd YAML file with misspelt keys and a hostname in a listen URL',
     text: `name: infra1
 data-dir: /var/lib/etcd
 listen-client-urls: https://etcd1.lan:2379
@@ -65,7 +65,7 @@ auto-compaction-retention: 1h
     says: { 'known-flags': 'warn', 'listen-urls': 'fail', 'tls-settings': 'warn' },
   },
   {
-    what: "OpenShift's static pod, with a quota in a variable",
+    what: "OpenShift's static pod, with a 16 GiB quota in an environment variable",
     text: `kind: Pod
 metadata: { name: etcd, namespace: openshift-etcd }
 spec:
@@ -85,7 +85,7 @@ spec:
     says: { sizes: 'warn' },
   },
   {
-    what: "etcd's own sample, as far as it sets something",
+    what: "an excerpt of etcd's sample file, which disables strict-reconfig-check",
     text: `name: 'default'
 listen-peer-urls: http://localhost:2380
 strict-reconfig-check: false
@@ -95,7 +95,7 @@ auto-compaction-retention: '1'
     says: { 'dangerous-flags': 'warn' },
   },
   {
-    what: 'ETCD_* variables that open the cluster to everybody',
+    what: 'ETCD_* variables that expose the client port without TLS or authentication',
     text: `# member
 ETCD_NAME="infra1"
 ETCD_LISTEN_CLIENT_URLS="http://0.0.0.0:2379"
@@ -107,7 +107,7 @@ ETCD_AUTO_COMPACTION_RETENTION=1000
     says: { 'open-ports': 'warn', 'advertised-urls': 'warn', 'auto-compaction': 'warn' },
   },
   {
-    what: 'a systemd unit that was left in an emergency',
+    what: 'a systemd unit with a leftover --force-new-cluster and too short an election timeout',
     text: `[Unit]
 Description=etcd
 [Service]
@@ -119,7 +119,7 @@ ExecStart=/usr/local/bin/etcd --name infra1 \\
     says: { 'dangerous-flags': 'fail', 'election-ratio': 'fail' },
   },
   {
-    what: 'a systemd unit as CentOS had it, which etcd 3.4 refuses',
+    what: 'an old CentOS systemd unit that sets the name as both a flag and a variable',
     text: `[Service]
 Type=notify
 EnvironmentFile=-/etc/etcd/etcd.conf
@@ -130,7 +130,7 @@ ExecStart=/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd --name=\\"\${ETCD_NAME
     says: { 'set-twice': 'fail', 'named-files': 'warn' },
   },
   {
-    what: 'a member with two URLs, and another whose number was forgotten',
+    what: 'an initial-cluster with two URLs for one member, and another name repeated for two hosts',
     text: `name: infra1
 initial-cluster: infra1=http://10.0.0.5:2380,infra1=http://etcd1.lan:2380,infra2=http://10.0.0.6:2380,infra2=http://10.0.0.7:2380
 initial-advertise-peer-urls: http://10.0.0.5:2380,http://etcd1.lan:2380
@@ -140,7 +140,7 @@ auto-compaction-retention: 1h
     says: { 'initial-cluster': 'warn', 'advertised-urls': 'warn' },
   },
   {
-    what: "etcd's YAML with a name that stands twice",
+    what: 'an etcd YAML file with a duplicate member name in initial-cluster',
     text: `name: infra1
 data-dir: /var/lib/etcd
 initial-cluster: infra1=http://10.0.0.5:2380,infra1=http://10.0.0.6:2380,infra3=http://10.0.0.7:2380
@@ -169,29 +169,29 @@ etcd:
     says: { sizes: 'warn' },
   },
   {
-    what: 'a script that gives a switch its value after a space',
+    what: 'a script that separates a boolean flag from its value with a space',
     text: '#!/bin/sh\nexec etcd --name a --strict-reconfig-check true --auto-compaction-retention 1h\n',
     says: { start: 'fail' },
   },
   {
-    what: 'variables that systemd drops',
+    what: 'an environment file with lines that systemd ignores',
     text: 'ETCD_AUTO_COMPACTION_RETENTION=1h\nexport ETCD_ELECTION_TIMEOUT=5000\nETCD-NAME=a\n',
     says: { 'ignored-settings': 'warn' },
   },
   {
-    what: 'certificates that etcd makes itself, with which it asks clients for none',
+    what: 'a script with --auto-tls, which makes --client-cert-auth ineffective',
     text: `exec etcd --name a --auto-compaction-retention 1h --listen-client-urls https://0.0.0.0:2379 \\
   --advertise-client-urls https://10.0.0.5:2379 --auto-tls --client-cert-auth --trusted-ca-file /ca.crt
 `,
     says: { 'open-ports': 'warn' },
   },
   {
-    what: "a retention in etcd's YAML without the mode, which compacts nothing",
+    what: 'an etcd YAML file with auto-compaction-retention but no mode, which compacts nothing',
     text: "name: a\ndata-dir: /var/lib/etcd\nauto-compaction-retention: '1'\n",
     says: { 'auto-compaction': 'warn' },
   },
   {
-    what: 'an old release, which takes what later ones refuse',
+    what: 'a Compose file for etcd 2.3, with settings that later versions reject',
     text: `services:
   kv:
     image: quay.io/coreos/etcd:v2.3.8
@@ -203,12 +203,12 @@ etcd:
     says: { 'known-flags': 'warn', 'set-twice': 'warn' },
   },
   {
-    what: 'a member whose name is not in its list, whatever its address is',
+    what: 'a member name that is missing from an initial-cluster with an unresolved address',
     text: 'ETCD_NAME=kv1\nETCD_INITIAL_CLUSTER=default=https://${IP}:2380\n',
     says: { 'initial-cluster': 'fail' },
   },
   {
-    what: 'a unit that gives etcd each variable of its file as a flag too',
+    what: 'a systemd unit that also passes its EnvironmentFile variables as flags',
     text: `[Service]
 EnvironmentFile=/etc/kv.conf
 ExecStart=/usr/bin/etcd --name=\${ETCD_NAME} --data-dir=\${ETCD_DATA_DIR}
@@ -216,7 +216,7 @@ ExecStart=/usr/bin/etcd --name=\${ETCD_NAME} --data-dir=\${ETCD_DATA_DIR}
     says: { 'set-twice': 'fail', 'named-files': 'warn' },
   },
   {
-    what: 'a unit whose addresses a script puts in, with notes around it',
+    what: 'a systemd unit template with address placeholders, pasted with surrounding notes',
     text: `sudo nano /etc/systemd/system/kv.service
 [Service]
 ExecStart=/usr/bin/etcd --name ##NAME## --auto-compaction-retention 1h --listen-peer-urls https://##NODE_IP##:2380 \\
@@ -228,7 +228,7 @@ WantedBy=multi-user.target
     says: {},
   },
   {
-    what: 'a volume beside the data of a container',
+    what: 'a container whose volume does not contain the data directory',
     text: `services:
   meta:
     image: quay.io/coreos/etcd:v3.5.9
@@ -240,7 +240,7 @@ volumes: { meta: {} }
     says: { 'data-volume': 'warn' },
   },
   {
-    what: 'pods that wait for a majority, which waits for them',
+    what: 'a StatefulSet that starts pods in order, although readiness needs a quorum',
     text: `kind: StatefulSet
 metadata: { name: kv }
 spec:
@@ -265,7 +265,7 @@ spec:
     says: { 'pod-order': 'fail', 'open-ports': 'warn' },
   },
   {
-    what: 'backslashes at the end of lines where no shell reads them',
+    what: 'a Compose command with line-continuation backslashes, but no shell',
     text: `services:
   kv:
     image: quay.io/coreos/etcd:v3.5.9

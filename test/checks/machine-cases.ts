@@ -58,7 +58,7 @@ const shared = [0.03, 0.05, 0.04].map((stealFraction) => ({ ...fast, stealFracti
 
 export const machineCases: readonly MachineCase[] = [
   {
-    what: 'does not carry the load on its slow disk',
+    what: 'fails the load test on a slow disk',
     verdict: 'NOT READY',
     says: ['load', 'sync-latency', 'sync-rate'],
     evidence: {
@@ -68,7 +68,7 @@ export const machineCases: readonly MachineCase[] = [
     },
   },
   {
-    what: 'carries the load on a slow disk',
+    what: 'passes the load test on a slow disk',
     verdict: 'READY',
     says: ['sync-latency', 'sync-rate'],
     evidence: { ...ready, disk: [slow, slow, slow] },
@@ -80,25 +80,25 @@ export const machineCases: readonly MachineCase[] = [
     evidence: { ...ready, load: { ...passed, tested: "quorumbench's own node on this machine" } },
   },
   {
-    what: 'has a disk that stands still for a second',
+    what: 'has a disk that stalls for a second',
     verdict: 'NOT READY',
     says: ['longest-sync'],
     evidence: { ...ready, disk: [fast, { ...fast, maxMs: 1_100 }, fast] },
   },
   {
-    what: 'carries the load though its disk is fast only at first',
+    what: 'passes the load test although its disk slows down over time',
     verdict: 'READY',
     says: ['steady-disk'],
     evidence: { ...ready, disk: [fast, fast, slow] },
   },
   {
-    what: 'has a disk that is fast at first, and does not carry the load',
+    what: 'fails the load test on a disk that slows down over time',
     verdict: 'INCONCLUSIVE',
     says: ['load', 'steady-disk'],
     evidence: { ...ready, disk: [fast, fast, slow], load: failed },
   },
   {
-    what: 'shows a tmpfs',
+    what: 'is tested on a tmpfs',
     verdict: 'INCONCLUSIVE',
     says: ['storage'],
     evidence: host({ storage: { directory: '/tmp', fileSystem: 'tmpfs', device: 'tmpfs' } }),
@@ -116,37 +116,37 @@ export const machineCases: readonly MachineCase[] = [
     evidence: host({ storage: { directory: '/data', fileSystem: 'nfs4', device: 'nas:/data' } }),
   },
   {
-    what: 'carries the load though it shares its CPU with others',
+    what: 'passes the load test despite CPU steal',
     verdict: 'READY',
     says: ['cpu-steal'],
     evidence: { ...ready, disk: shared },
   },
   {
-    what: 'does not carry the load while it shares its CPU with others',
+    what: 'fails the load test, with CPU steal during the disk test',
     verdict: 'INCONCLUSIVE',
     says: ['cpu-steal', 'load'],
     evidence: { ...ready, disk: shared, load: failed },
   },
   {
-    what: 'does not carry the load while others take its CPU, and only then',
+    what: 'fails the load test, with CPU steal only during that test',
     verdict: 'INCONCLUSIVE',
     says: ['load'],
     evidence: { ...ready, load: { ...failed, stealFraction: 0.1 } },
   },
   {
-    what: 'is small in every way',
+    what: 'has swap enabled and is short of cores, memory, file descriptors and free space',
     verdict: 'READY',
     says: ['cores', 'memory', 'swap', 'file-limit', 'free-space'],
     evidence: host({ cores: 1, memoryBytes: gib, swapBytes: gib, openFilesMax: 1_024, freeBytes: gib }),
   },
   {
-    what: 'carries the load though it stands still for a second while its CPU is busy',
+    what: 'passes the load test although an fsync stalls for a second while the CPU is busy',
     verdict: 'READY',
     says: [],
     evidence: { ...ready, disk: [fast, fast, { ...fast, maxMs: 1_100, cpuFraction: 0.97 }] },
   },
   {
-    what: 'stands still for a second while its disk is busy, and got no load',
+    what: 'has one-second fsync stalls while other processes write, and ran no load test',
     verdict: 'INCONCLUSIVE',
     says: ['longest-sync', 'other-writers'],
     evidence: {
@@ -156,13 +156,13 @@ export const machineCases: readonly MachineCase[] = [
     },
   },
   {
-    what: 'stands still for a second beside others, and without them too',
+    what: 'has one-second fsync stalls both with a busy and with an idle CPU',
     verdict: 'NOT READY',
     says: ['longest-sync'],
     evidence: { ...ready, disk: [{ ...fast, maxMs: 1_300, cpuFraction: 0.97 }, { ...fast, maxMs: 1_100 }, fast] },
   },
   {
-    what: 'carries the load on a disk that looks slow while its CPU is busy',
+    what: 'passes the load test on a disk that looks slow while the CPU is busy',
     verdict: 'READY',
     says: [],
     evidence: { ...ready, disk: [slow, slow, slow].map((each) => ({ ...each, cpuFraction: 0.97 })) },
@@ -177,7 +177,7 @@ export const machineCases: readonly MachineCase[] = [
     },
   },
   {
-    what: 'holds etcd back, on the CPU and on the disk',
+    what: 'throttles etcd with a CPU quota and an idle I/O priority',
     verdict: 'READY',
     says: ['cpu-quota', 'io-priority'],
     evidence: host({
@@ -192,13 +192,13 @@ export const machineCases: readonly MachineCase[] = [
     }),
   },
   {
-    what: 'has a full disk',
+    what: 'has a full WAL disk',
     verdict: 'NOT READY',
     says: ['free-space'],
     evidence: host({ freeBytes: 90 * gib, logFreeBytes: 0 }),
   },
   {
-    what: 'runs an etcd that nobody wants to disturb',
+    what: 'already runs etcd, so that the disk and load tests are skipped',
     verdict: 'INCONCLUSIVE',
     says: ['load'],
     evidence: {
@@ -210,7 +210,7 @@ export const machineCases: readonly MachineCase[] = [
     },
   },
   {
-    what: 'got no load and has one core too few',
+    what: 'has one core too few, and ran no load test',
     verdict: 'WARNING',
     says: ['cores'],
     evidence: { ...host({ cores: 3 }), load: null },

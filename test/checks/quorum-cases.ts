@@ -132,42 +132,42 @@ const margin = { members: 'fail', 'quorum-margin': 'fail' } as const;
 
 export const quorumCases: readonly ClusterCase[] = [
   {
-    what: 'c is down',
+    what: 'member c of three is down',
     says: margin,
     evidence: clusterOf({ a: 'up', b: 'up', c: 'down' }),
   },
   {
-    what: 'c is down, one of five',
+    what: 'member c of five is down',
     says: { members: 'fail' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'down', d: 'up', e: 'up' }),
   },
   {
-    what: 'only a runs',
+    what: 'only member a of three is running',
     says: { ...margin, leader: 'fail' },
     evidence: clusterOf({ a: 'up', b: 'down', c: 'down' }),
   },
   {
-    what: 'c is paused',
+    what: 'member c of three is paused',
     says: margin,
     evidence: clusterOf({ a: 'up', b: 'up', c: 'hangs' }),
   },
   {
-    what: 'c is down, and b, which led, is paused',
+    what: 'member c is down, and the former leader b is paused',
     says: { ...margin, leader: 'fail' },
     evidence: stillConnected(clusterOf({ a: 'up', b: 'hangs', c: 'down' }), 'b1', null),
   },
   {
-    what: 'three of five are down, and b was restarted since',
+    what: 'three of five members are down, and member b hangs after a restart',
     says: { ...margin, leader: 'fail' },
     evidence: stillConnected(clusterOf({ a: 'up', b: 'hangs', c: 'down', d: 'down', e: 'down' }), 'b1', true),
   },
   {
-    what: 'a is alone on its side of a broken network',
+    what: 'member a is alone on its side of a network partition',
     says: { ...margin, leader: 'fail' },
     evidence: timedOut(clusterOf({ a: 'up', b: 'down', c: 'down' })),
   },
   {
-    what: 'the network has just broken, and a has not noticed that its connections are dead',
+    what: 'a partition has just begun, and member a has not noticed that its peer connections are dead',
     says: { members: 'fail', leader: 'fail' },
     evidence: ['b1', 'c1'].reduce(
       (evidence, id) => stillConnected(evidence, id, null),
@@ -175,42 +175,42 @@ export const quorumCases: readonly ClusterCase[] = [
     ),
   },
   {
-    what: 'c has no file descriptor left',
+    what: 'member c has run out of file descriptors',
     says: { members: 'fail' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'noFiles' }),
   },
   {
-    what: 'c has a new peer address',
+    what: 'member c has a new peer address, and the others dial the old one',
     says: { 'peer-connections': 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'moved' }),
   },
   {
-    what: 'b and c have new peer addresses',
+    what: 'members b and c have new peer addresses that the member list lacks',
     says: { 'peer-connections': 'fail', 'quorum-margin': 'fail' },
     evidence: clusterOf({ a: 'up', b: 'moved', c: 'moved' }),
   },
   {
-    what: 'b and c have new peer addresses, and a has stopped',
+    what: 'members b and c have new peer addresses, and member a is down',
     says: { 'peer-connections': 'fail', members: 'fail', leader: 'fail' },
     evidence: clusterOf({ a: 'down', b: 'moved', c: 'moved' }),
   },
   {
-    what: 'the network keeps c from the others',
+    what: 'member c is partitioned from the others',
     says: { 'peer-connections': 'fail', 'quorum-margin': 'fail', leader: 'fail' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'cutOff' }),
   },
   {
-    what: 'a fourth voter never started',
+    what: 'a fourth voter was added but never started',
     says: { 'quorum-margin': 'fail', membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'up', d: 'unstarted' }),
   },
   {
-    what: 'c is down, and the voter that was to replace it never started',
+    what: 'member c is down, and the voter that was to replace it never started',
     says: { ...margin, leader: 'fail', membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'down', d: 'unstarted' }),
   },
   {
-    what: 'a second voter never started',
+    what: 'a second voter was added but never started',
     says: { 'quorum-margin': 'fail', leader: 'fail', membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'unstarted' }),
   },
@@ -230,12 +230,12 @@ export const quorumCases: readonly ClusterCase[] = [
     evidence: clusterOf({ a: 'up', b: 'up', c: 'up', d: 'learner' }),
   },
   {
-    what: 'c was started as new',
+    what: 'member c was bootstrapped as a new cluster instead of joining',
     says: { outsiders: 'fail', 'quorum-margin': 'fail' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'unstarted' }, { outsiders: [outsider] }),
   },
   {
-    what: 'c was started as new, and clients have written to it',
+    what: 'member c was bootstrapped as a new cluster, and clients have written to it',
     says: { outsiders: 'fail', 'quorum-margin': 'fail' },
     evidence: clusterOf(
       { a: 'up', b: 'up', c: 'down' },
@@ -243,7 +243,7 @@ export const quorumCases: readonly ClusterCase[] = [
     ),
   },
   {
-    what: 'c was forced into a cluster of its own, and has the newest writes',
+    what: 'member c was restarted with --force-new-cluster, and has the newest writes',
     says: { outsiders: 'fail', 'quorum-margin': 'fail' },
     evidence: clusterOf(
       { a: 'up', b: 'up', c: 'down' },
@@ -255,7 +255,7 @@ export const quorumCases: readonly ClusterCase[] = [
     ),
   },
   {
-    what: 'two servers were started with defaults',
+    what: 'two separate servers have identical IDs because both use the default configuration',
     says: { outsiders: 'fail', 'quorum-margin': 'warn' },
     evidence: clusterOf(
       { default: 'up' },
@@ -274,7 +274,7 @@ export const quorumCases: readonly ClusterCase[] = [
     ),
   },
   {
-    what: 'd was removed, and nobody told it',
+    what: 'member d was removed, but still runs with the old member list',
     says: { outsiders: 'fail' },
     evidence: clusterOf(
       { a: 'up', b: 'up', c: 'up' },
@@ -282,22 +282,22 @@ export const quorumCases: readonly ClusterCase[] = [
     ),
   },
   {
-    what: 'this machine only reaches a, through a tunnel',
+    what: 'only the leader is reachable from this host, through a tunnel',
     says: {},
     evidence: clusterOf({ a: 'up', b: 'far', c: 'far' }),
   },
   {
-    what: 'this machine only reaches a, and the pages of metrics are off',
+    what: 'only the leader is reachable from this host, and /metrics is disabled',
     says: { members: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'far', c: 'far' }, { hasMetrics: false }),
   },
   {
-    what: 'c does not answer, and the pages of metrics are off',
+    what: 'member c refuses connections, and /metrics is disabled',
     says: margin,
     evidence: clusterOf({ a: 'up', b: 'up', c: 'down' }, { hasMetrics: false }),
   },
   {
-    what: 'a tunnel leads to one follower',
+    what: 'only one follower is reachable from this host, through a tunnel',
     says: {},
     evidence: clusterOf({ a: 'far', b: 'up', c: 'far' }, { outsiders: [] }),
   },
@@ -312,12 +312,12 @@ export const quorumCases: readonly ClusterCase[] = [
     evidence: clusterOf({ a: 'up', b: 'up', c: 'unstarted', d: 'unstarted' }),
   },
   {
-    what: 'the link between c and the leader is cut, and b reaches both',
+    what: 'member c is partitioned from the leader, and member b reaches both',
     says: { 'quorum-margin': 'fail', leader: 'fail' },
     evidence: withoutLink(clusterOf({ a: 'up', b: 'up', c: 'up' }), 'a1', 'c1'),
   },
   {
-    what: 'two members have one name, and one of them is down',
+    what: 'two members have the same name, and one of them is down',
     says: margin,
     evidence: renamed(clusterOf({ a: 'up', b: 'up', c: 'down' }), 'b'),
   },
@@ -327,7 +327,7 @@ export const quorumCases: readonly ClusterCase[] = [
     evidence: clusterOf({ a: 'up', b: 'up', c: 'up', d: 'up', e: 'up', f: 'down' }),
   },
   {
-    what: 'a new machine was set up as a cluster of its own, and named with the others',
+    what: 'the endpoints include a new host that was bootstrapped as a separate cluster',
     says: { outsiders: 'fail' },
     evidence: clusterOf(
       { a: 'up', b: 'up', c: 'up' },
@@ -335,7 +335,7 @@ export const quorumCases: readonly ClusterCase[] = [
     ),
   },
   {
-    what: 'c was started with --force-new-cluster, and the others have ended',
+    what: 'member c was started with --force-new-cluster, and the former members are down',
     says: { members: 'fail', 'quorum-margin': 'warn' },
     evidence: clusterOf(
       { c: 'up' },

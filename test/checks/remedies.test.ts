@@ -156,7 +156,7 @@ describe('the recovery steps after a loss of quorum', () => {
     judgeCluster(evidence).findings.find(({ id }) => id === 'quorum-margin')!.commands;
 
   it('stop all members, and compare their data directories', () => {
-    const { evidence } = quorumCases.find(({ what }) => what.startsWith('three of five are down, and b'))!;
+    const { evidence } = quorumCases.find(({ what }) => what.startsWith('three of five members are down'))!;
     const text = commandsFor(evidence).join('\n');
     expect(text).toMatch(
       /^# on a, b, c, d and e: stop etcd\n.*data directories of the other members.*\n.*\n# on a: bench fix restore DATA-DIR /m,
@@ -165,7 +165,7 @@ describe('the recovery steps after a loss of quorum', () => {
   });
 
   it('warn against forcing a new cluster while the other members may be running behind a partition', () => {
-    const [apart, down] = ['a is alone on', 'only a runs'].map(
+    const [apart, down] = ['member a is alone on', 'only member a of three is running'].map(
       (name) => commandsFor(quorumCases.find(({ what }) => what.startsWith(name))!.evidence)[0],
     );
     expect(apart).toMatch(/^# never .* network partition/);
@@ -184,10 +184,10 @@ it('replacing a member that is down is advised only if its data is lost', () => 
 });
 
 it.each([
-  ['a member stands still behind the others', 'member-behind'],
+  ['the applied index of a member is stalled far behind the others', 'member-behind'],
   ['linearizable reads hang at a follower', 'reads'],
-  ['members follow two leaders', 'leader'],
-  ['c does not answer, and the pages of metrics are off', 'members'],
+  ['members disagree about who the leader is', 'leader'],
+  ['member c refuses connections, and /metrics is disabled', 'members'],
 ])(
   'in the scenario "%s", whose cause is unknown, the remedy is to check the logs, not to restart or replace a member',
   (name, id) => {
@@ -203,6 +203,10 @@ it('the remedy for rejected requests mentions the transaction limit only if tran
   const remedyFor = (name: string): string | null =>
     judgeCluster(clientCases.find(({ what }) => what === name)!.evidence).findings.find(({ id }) => id === 'refusals')!
       .remedy;
-  expect(remedyFor('values are too large')).toMatch(/^(?!.*txn).*request is too large/);
-  expect(remedyFor('transactions are too long')).toContain('too many operations in txn request');
+  expect(remedyFor('many Puts are rejected with InvalidArgument, as for oversized values')).toMatch(
+    /^(?!.*txn).*request is too large/,
+  );
+  expect(remedyFor('many transactions are rejected with InvalidArgument, as for too many operations')).toContain(
+    'too many operations in txn request',
+  );
 });

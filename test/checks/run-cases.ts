@@ -116,65 +116,77 @@ const threeMissing = partsLess(silent, 'it was interrupted', silent);
 
 export const verdictCases: readonly { what: string; changes: Changes; verdict: VerdictWord }[] = [
   { what: 'no thresholds', changes: {}, verdict: 'MEASURED' },
-  { what: 'a threshold that holds', changes: { thresholds: { maxLatencyMs: 500 } }, verdict: 'PASS' },
+  { what: 'a latency threshold that is met', changes: { thresholds: { maxLatencyMs: 500 } }, verdict: 'PASS' },
   {
-    what: 'a rate exactly at its threshold, as check perf has it',
+    what: 'a rate exactly at the minimum, which etcdctl check perf also fails',
     changes: { thresholds: { minRatePerSec: 100 } },
     verdict: 'FAIL',
   },
-  { what: 'a rate just above', changes: { thresholds: { minRatePerSec: 99.9 } }, verdict: 'PASS' },
+  { what: 'a rate just above the minimum', changes: { thresholds: { minRatePerSec: 99.9 } }, verdict: 'PASS' },
   { what: 'a latency exactly at its threshold', changes: { thresholds: { maxP50Ms: 2 } }, verdict: 'PASS' },
-  { what: 'a slow request', changes: { thresholds: { maxLatencyMs: 500 }, phase: slow }, verdict: 'FAIL' },
   {
-    what: 'the same through slip alone',
+    what: 'one request above the latency limit',
+    changes: { thresholds: { maxLatencyMs: 500 }, phase: slow },
+    verdict: 'FAIL',
+  },
+  {
+    what: 'one request above the latency limit only because the generator sent it late',
     changes: { thresholds: { maxLatencyMs: 500 }, phase: late },
     verdict: 'INVALID',
   },
   {
-    what: 'slip, and a rate that fails without it',
+    what: 'a request that the generator sent late, and a rate below the minimum anyway',
     changes: { thresholds: { maxLatencyMs: 500, minRatePerSec: 200 }, phase: late },
     verdict: 'FAIL',
   },
-  { what: 'slip that no threshold minds', changes: { thresholds: { maxP99Ms: 500 }, phase: late }, verdict: 'PASS' },
   {
-    what: 'releases 1.7 % behind the plan',
+    what: 'a request that the generator sent late, with no threshold exceeded',
+    changes: { thresholds: { maxP99Ms: 500 }, phase: late },
+    verdict: 'PASS',
+  },
+  {
+    what: 'a generator 1.7 % behind schedule, with thresholds met',
     changes: { thresholds: { minRatePerSec: 90 }, phase: behind },
     verdict: 'INVALID',
   },
   {
-    what: 'the same with failing thresholds',
+    what: 'a generator 1.7 % behind schedule, with a rate below the minimum',
     changes: { thresholds: { minRatePerSec: 200 }, phase: behind },
     verdict: 'INVALID',
   },
-  { what: 'the same without thresholds', changes: { phase: behind }, verdict: 'INVALID' },
-  { what: 'releases 1 % behind', changes: { phase: { planned: 6000, released: 5940 } }, verdict: 'MEASURED' },
+  { what: 'a generator 1.7 % behind schedule, with no thresholds', changes: { phase: behind }, verdict: 'INVALID' },
   {
-    what: 'a failure of a generator that was late throughout',
+    what: 'a generator 1 % behind schedule, with no thresholds',
+    changes: { phase: { planned: 6000, released: 5940 } },
+    verdict: 'MEASURED',
+  },
+  {
+    what: 'a rate below the minimum, with a generator constantly late by 1.1 % of the run',
     changes: { thresholds: { minRatePerSec: 200 }, generator: lateSlip },
     verdict: 'INVALID',
   },
   {
-    what: 'a failure of a generator that was late by less',
+    what: 'a rate below the minimum, with a generator constantly late by 0.9 % of the run',
     changes: { thresholds: { minRatePerSec: 200 }, generator: inTimeSlip },
     verdict: 'FAIL',
   },
   {
-    what: 'a success of a generator that was late throughout',
+    what: 'a rate above the minimum, with a generator constantly late by 1.1 % of the run',
     changes: { thresholds: { minRatePerSec: 90 }, generator: lateSlip },
     verdict: 'PASS',
   },
   {
-    what: 'errors, none allowed',
+    what: 'one error, with no errors allowed',
     changes: { thresholds: { maxErrorFraction: 0 }, phase: { completed: 5999, errors: { Unavailable: 1 } } },
     verdict: 'FAIL',
   },
   {
-    what: 'errors within what is allowed',
+    what: 'an error rate within its threshold',
     changes: { thresholds: { maxErrorFraction: 0.01 }, phase: { completed: 5999, errors: { Unavailable: 1 } } },
     verdict: 'PASS',
   },
   {
-    what: 'errors beside another failure',
+    what: 'an error rate within its threshold, and a rate below the minimum',
     changes: {
       thresholds: { maxErrorFraction: 0.01, minRatePerSec: 200 },
       phase: { completed: 5999, errors: { Unavailable: 1 } },
@@ -182,17 +194,17 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'FAIL',
   },
   {
-    what: 'one error in a hundred, and no threshold for errors',
+    what: 'an error rate of exactly 1 %, with no error threshold',
     changes: { thresholds: { maxP99Ms: 500 }, phase: { completed: 5940, errors: { Unavailable: 60 } } },
     verdict: 'PASS',
   },
   {
-    what: 'more of them',
+    what: 'NOSPACE errors just above 1 %, with no error threshold',
     changes: { thresholds: { maxP99Ms: 500 }, phase: { completed: 5939, errors: { ResourceExhausted: 61 } } },
     verdict: 'FAIL',
   },
   {
-    what: 'as many where they are allowed',
+    what: 'an error rate just above 1 %, with 50 % allowed',
     changes: {
       thresholds: { maxP99Ms: 500, maxErrorFraction: 0.5 },
       phase: { completed: 5939, errors: { Unavailable: 61 } },
@@ -200,7 +212,7 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'PASS',
   },
   {
-    what: 'more errors, and a generator that was late throughout',
+    what: '17 % client timeouts, with a constantly late generator',
     changes: {
       thresholds: { maxP99Ms: 500 },
       phase: { completed: 5000, errors: { DeadlineExceeded: 1000 } },
@@ -209,7 +221,7 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'INVALID',
   },
   {
-    what: 'errors that only a server can give, of a generator that was late throughout',
+    what: '50 % NOSPACE errors, with a constantly late generator',
     changes: {
       thresholds: { maxErrorFraction: 0.4, maxP50Ms: 1 },
       phase: { completed: 3000, errors: { ResourceExhausted: 3000 } },
@@ -218,7 +230,7 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'FAIL',
   },
   {
-    what: 'such errors beside time-outs, with no threshold for errors',
+    what: 'server errors just above 1 % among client timeouts, with a late generator and no error threshold',
     changes: {
       phase: { completed: 4000, errors: { Unavailable: 61, DeadlineExceeded: 1939 } },
       generator: lateSlip,
@@ -226,7 +238,7 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'FAIL',
   },
   {
-    what: 'time-outs beside as few of them as are allowed',
+    what: 'server errors at exactly 1 % among client timeouts, with a late generator and no error threshold',
     changes: {
       phase: { completed: 4000, errors: { Unavailable: 60, DeadlineExceeded: 1940 } },
       generator: lateSlip,
@@ -234,7 +246,7 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'INVALID',
   },
   {
-    what: 'a server that ended',
+    what: 'a server that was killed during the run',
     changes: {
       thresholds: { maxP99Ms: 500, maxErrorFraction: 1 },
       phase: { completed: 5000, errors: { Unavailable: 1000 } },
@@ -243,7 +255,7 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'FAIL',
   },
   {
-    what: 'a server that ended before anything was measured',
+    what: 'a server that exited before anything was measured',
     changes: {
       phase: { completed: 0, latency: histogram(0, 0) },
       round: { earlyEnd: { reason: 'server-ended', words: 'the server ended with exit code 7' } },
@@ -251,7 +263,7 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'FAIL',
   },
   {
-    what: 'lost connections and their errors',
+    what: 'all connections lost, with failed requests',
     changes: {
       thresholds: { maxP99Ms: 500 },
       phase: { completed: 5000, errors: { Unavailable: 1000 } },
@@ -260,17 +272,17 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'FAIL',
   },
   {
-    what: 'lost connections alone',
+    what: 'all connections lost, with no failed requests',
     changes: { thresholds: { maxP99Ms: 500 }, round: { earlyEnd: connectionsLost } },
     verdict: 'INCONCLUSIVE',
   },
   {
-    what: 'a bound of the user',
+    what: 'a run stopped early by --max-bytes',
     changes: { round: { earlyEnd: { reason: 'bound-used-up', words: '--max-bytes was used up in phase "load"' } } },
     verdict: 'MEASURED',
   },
   {
-    what: "the bound of the target's quota",
+    what: "a run stopped early to stay within the target's quota",
     changes: {
       thresholds: { maxP99Ms: 500 },
       round: { earlyEnd: { reason: 'quota-used-up', words: 'the bound was used up in phase "load"' } },
@@ -278,7 +290,7 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'INCONCLUSIVE',
   },
   {
-    what: 'a token that ended',
+    what: 'an auth token that expired during the run',
     changes: {
       thresholds: { minRatePerSec: 200 },
       phase: { completed: 5000, errors: { Unauthenticated: 1000 } },
@@ -287,27 +299,27 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'INCONCLUSIVE',
   },
   {
-    what: 'refused tokens of nobody',
+    what: 'invalid auth token errors in a run without --user',
     changes: { phase: { completed: 5000, errors: { Unauthenticated: 1000 } } },
     verdict: 'FAIL',
   },
   {
-    what: 'a signal after errors',
+    what: 'SIGINT after a failed request',
     changes: { run: { interrupted: 'SIGINT' }, phase: { completed: 5999, errors: { Unavailable: 1 } } },
     verdict: 'INTERRUPTED',
   },
   {
-    what: 'nothing but errors',
+    what: 'every request failing, with a minimum rate',
     changes: { thresholds: { minRatePerSec: 10 }, phase: { completed: 0, errors: { Unavailable: 6000 } } },
     verdict: 'FAIL',
   },
   {
-    what: 'nothing but errors, and no threshold that minds',
+    what: 'every request failing, with no thresholds',
     changes: { thresholds: {}, phase: { completed: 0, errors: { Unavailable: 6000 } } },
     verdict: 'FAIL',
   },
   {
-    what: 'nothing measured',
+    what: 'all connections lost before anything was measured',
     changes: {
       thresholds: { minRatePerSec: 10 },
       phase: { completed: 0, latency: histogram(0, 0) },
@@ -321,12 +333,12 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'INCONCLUSIVE',
   },
   {
-    what: 'just enough of them',
+    what: 'just enough samples for a p99',
     changes: { thresholds: { maxP99Ms: 500 }, phase: { completed: 100, latency: histogram(100, 2) } },
     verdict: 'PASS',
   },
   {
-    what: 'too few for one, failing another',
+    what: 'too few samples for a p99.9, and a p50 above its limit',
     changes: {
       thresholds: { maxP999Ms: 500, maxP50Ms: 1 },
       phase: { latency: histogram(99, 2), fromRelease: histogram(99, 2) },
@@ -334,32 +346,36 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'FAIL',
   },
   {
-    what: 'a load without one of its eight parts',
+    what: 'a distributed run with results missing from one of eight generators',
     changes: { thresholds: { minRatePerSec: 110 }, round: partsLess(silent) },
     verdict: 'PASS',
   },
-  { what: 'a load without three of them', changes: { round: threeMissing }, verdict: 'INCONCLUSIVE' },
   {
-    what: 'the same with a slow request',
+    what: 'a distributed run with results missing from three of eight generators',
+    changes: { round: threeMissing },
+    verdict: 'INCONCLUSIVE',
+  },
+  {
+    what: 'a distributed run with three of eight results missing, and a request above the latency limit',
     changes: { thresholds: { maxLatencyMs: 500 }, phase: slow, round: threeMissing },
     verdict: 'FAIL',
   },
   {
-    what: 'keys left behind',
+    what: 'keys left behind after the cleanup',
     changes: { round: { cleanup: { keysRemoved: 5, keysLeft: 3, tookMs: 1, error: null } } },
     verdict: 'CLEANUP FAILED',
   },
   {
-    what: 'a clean-up that broke',
+    what: 'a cleanup that failed with a connection error',
     changes: {
       phase: behind,
       round: { cleanup: { keysRemoved: 5, keysLeft: null, tookMs: 1, error: 'connection refused' } },
     },
     verdict: 'CLEANUP FAILED',
   },
-  { what: 'a signal', changes: { run: { interrupted: 'SIGINT' }, phase: behind }, verdict: 'INTERRUPTED' },
+  { what: 'SIGINT during the run', changes: { run: { interrupted: 'SIGINT' }, phase: behind }, verdict: 'INTERRUPTED' },
   {
-    what: 'a signal with keys left',
+    what: 'SIGTERM during the run, with keys left behind',
     changes: {
       run: { interrupted: 'SIGTERM' },
       round: { cleanup: { keysRemoved: 5, keysLeft: 1, tookMs: 1, error: null } },
@@ -367,17 +383,17 @@ export const verdictCases: readonly { what: string; changes: Changes; verdict: V
     verdict: 'INTERRUPTED',
   },
   {
-    what: "quorumbench's own node",
+    what: 'the built-in server meeting its thresholds',
     changes: { target: { kind: 'embedded' }, thresholds: { maxLatencyMs: 500 } },
     verdict: 'PASS',
   },
   {
-    what: "quorumbench's own node, too slow",
+    what: 'the built-in server with a rate below the minimum',
     changes: { target: { kind: 'embedded' }, thresholds: { minRatePerSec: 200 } },
     verdict: 'FAIL',
   },
   {
-    what: 'a cluster that passes on a full machine',
+    what: 'a cluster that meets its thresholds while the generator host is CPU-saturated',
     changes: {
       target: { kind: 'endpoints', name: 'http://a:1,http://b:1', storage: null },
       round: { target: 'http://a:1,http://b:1' },
@@ -413,8 +429,18 @@ const nothingScraped = {
 };
 
 export const checkCases: readonly { id: string; what: string; changes: Changes; status: FindingStatus }[] = [
-  { id: 'wal-fsync-latency', what: 'at 10 ms', changes: { round: scraped({ walFsyncP99Ms: 10 }) }, status: 'pass' },
-  { id: 'wal-fsync-latency', what: 'above', changes: { round: scraped({ walFsyncP99Ms: 10.1 }) }, status: 'warn' },
+  {
+    id: 'wal-fsync-latency',
+    what: 'with a p99 of exactly 10 ms',
+    changes: { round: scraped({ walFsyncP99Ms: 10 }) },
+    status: 'pass',
+  },
+  {
+    id: 'wal-fsync-latency',
+    what: 'with a p99 just above 10 ms',
+    changes: { round: scraped({ walFsyncP99Ms: 10.1 }) },
+    status: 'warn',
+  },
   {
     id: 'wal-fsync-latency',
     what: 'with one slow second',
@@ -429,27 +455,32 @@ export const checkCases: readonly { id: string; what: string; changes: Changes; 
   },
   {
     id: 'wal-fsync-latency',
-    what: 'never observed',
+    what: 'with no fsync observed',
     changes: { round: scraped({ walFsyncP99Ms: null }) },
     status: 'skip',
   },
-  { id: 'wal-fsync-latency', what: 'unscraped', changes: { round: nothingScraped }, status: 'skip' },
+  { id: 'wal-fsync-latency', what: 'with /metrics unavailable', changes: { round: nothingScraped }, status: 'skip' },
   {
     id: 'backend-commit-latency',
-    what: 'at 25 ms',
+    what: 'with a p99 of exactly 25 ms',
     changes: { round: scraped({ backendCommitP99Ms: 25 }) },
     status: 'pass',
   },
   {
     id: 'backend-commit-latency',
-    what: 'above',
+    what: 'with a p99 just above 25 ms',
     changes: { round: scraped({ backendCommitP99Ms: 25.4 }) },
     status: 'warn',
   },
-  { id: 'leader-changes', what: 'without one', changes: { round: scraped({ leaderChangesTotal: 7 }) }, status: 'pass' },
   {
     id: 'leader-changes',
-    what: 'with one',
+    what: 'with no leader change',
+    changes: { round: scraped({ leaderChangesTotal: 7 }) },
+    status: 'pass',
+  },
+  {
+    id: 'leader-changes',
+    what: 'with one leader change',
     changes: { round: scraped({ leaderChangesTotal: 7 }, [{ leaderChangesTotal: 8 }]) },
     status: 'warn',
   },
@@ -461,17 +492,17 @@ export const checkCases: readonly { id: string; what: string; changes: Changes; 
   },
   {
     id: 'leader-changes',
-    what: 'without a leader, and uncounted',
+    what: 'without a leader or a leader change counter',
     changes: { round: scraped({ leaderChangesTotal: null, hasLeader: false }) },
     status: 'warn',
   },
   {
     id: 'leader-changes',
-    what: 'counted once alone',
+    what: 'with the leader change counter in only one scrape',
     changes: { round: scraped({ leaderChangesTotal: null }, [{ leaderChangesTotal: 1 }]) },
     status: 'skip',
   },
-  { id: 'leader-changes', what: 'uncounted', changes: { round: nothingScraped }, status: 'skip' },
+  { id: 'leader-changes', what: 'with /metrics unavailable', changes: { round: nothingScraped }, status: 'skip' },
   { id: 'storage', what: 'on ext4', changes: {}, status: 'pass' },
   { id: 'storage', what: 'on tmpfs', changes: { target: tmpfs }, status: 'skip' },
   {
@@ -486,18 +517,18 @@ export const checkCases: readonly { id: string; what: string; changes: Changes; 
     changes: { target: { storage: { ...tmpfs.storage, fileSystem: 'nfs4' } } },
     status: 'warn',
   },
-  { id: 'storage', what: 'elsewhere', changes: { target: { storage: null } }, status: 'skip' },
+  { id: 'storage', what: 'with an unknown file system', changes: { target: { storage: null } }, status: 'skip' },
   { id: 'cpu-steal', what: 'at 2 %', changes: { generator: { stealFraction: 0.02 } }, status: 'pass' },
-  { id: 'cpu-steal', what: 'above', changes: { generator: { stealFraction: 0.03 } }, status: 'warn' },
+  { id: 'cpu-steal', what: 'above 2 %', changes: { generator: { stealFraction: 0.03 } }, status: 'warn' },
   {
     id: 'cpu-steal',
-    what: 'unread',
+    what: 'with no steal measurement',
     changes: { generator: { stealFraction: null }, round: { host: { source: 'none', samples: [], programs: [] } } },
     status: 'skip',
   },
   {
     id: 'cpu-steal',
-    what: 'read from the host alone',
+    what: 'at 40 %, measured only in the host samples',
     changes: { generator: { stealFraction: null }, round: hostShares({ stealFraction: 0.4 }) },
     status: 'warn',
   },
@@ -505,7 +536,7 @@ export const checkCases: readonly { id: string; what: string; changes: Changes; 
   { id: 'host-cpu', what: 'at 90 %', changes: { generator: { hostCpuFraction: 0.9 } }, status: 'warn' },
   {
     id: 'host-cpu',
-    what: 'filled by somebody else',
+    what: 'saturated by other processes',
     changes: {
       generator: { hostCpuFraction: 1, cpuCores: 0.25 },
       round: { server: { ...healthy.rounds[0]!.server, cpuUsPerOpFromProc: 2500 } },
@@ -513,29 +544,74 @@ export const checkCases: readonly { id: string; what: string; changes: Changes; 
     status: 'warn',
   },
   { id: 'schedule-slip', what: 'in a closed loop', changes: { phase: { model: 'closed' } }, status: 'skip' },
-  { id: 'schedule-slip', what: 'at 5 ms', changes: { generator: { scheduleSlip: histogram(10, 5) } }, status: 'pass' },
-  { id: 'schedule-slip', what: 'above', changes: { generator: { scheduleSlip: histogram(10, 5.1) } }, status: 'warn' },
-  { id: 'schedule-slip', what: 'behind the plan', changes: { phase: behind }, status: 'fail' },
   {
     id: 'schedule-slip',
-    what: 'above in one of several parts',
+    what: 'with requests sent 5 ms late',
+    changes: { generator: { scheduleSlip: histogram(10, 5) } },
+    status: 'pass',
+  },
+  {
+    id: 'schedule-slip',
+    what: 'with requests sent more than 5 ms late',
+    changes: { generator: { scheduleSlip: histogram(10, 5.1) } },
+    status: 'warn',
+  },
+  { id: 'schedule-slip', what: 'with the generator 1.7 % behind schedule', changes: { phase: behind }, status: 'fail' },
+  {
+    id: 'schedule-slip',
+    what: 'with one of several generators sending 48 ms late',
     changes: { round: { parts: [{ ...partsLess().parts![1]!, lateP99Ms: 48 }, ...partsLess().parts!] } },
     status: 'warn',
   },
-  { id: 'parts', what: 'all there', changes: { round: partsLess() }, status: 'pass' },
-  { id: 'parts', what: 'two of eight missing', changes: { round: partsLess(silent, silent) }, status: 'warn' },
-  { id: 'parts', what: 'more missing', changes: { round: threeMissing }, status: 'fail' },
-  { id: 'gc-pause', what: 'of 20 ms', changes: { generator: { gcPauseMsMax: 20 } }, status: 'pass' },
-  { id: 'gc-pause', what: 'above', changes: { generator: { gcPauseMsMax: 21 } }, status: 'warn' },
-  { id: 'event-loop-lag', what: 'of 5 ms', changes: { generator: { eventLoopLagMsP99: 5 } }, status: 'pass' },
-  { id: 'event-loop-lag', what: 'above', changes: { generator: { eventLoopLagMsP99: 5.5 } }, status: 'warn' },
-  { id: 'errors', what: 'without any', changes: {}, status: 'pass' },
+  { id: 'parts', what: 'with results from all eight generators', changes: { round: partsLess() }, status: 'pass' },
+  {
+    id: 'parts',
+    what: 'with results missing from two of eight generators',
+    changes: { round: partsLess(silent, silent) },
+    status: 'warn',
+  },
+  {
+    id: 'parts',
+    what: 'with results missing from three of eight generators',
+    changes: { round: threeMissing },
+    status: 'fail',
+  },
+  {
+    id: 'gc-pause',
+    what: 'with a longest pause of 20 ms',
+    changes: { generator: { gcPauseMsMax: 20 } },
+    status: 'pass',
+  },
+  {
+    id: 'gc-pause',
+    what: 'with a longest pause above 20 ms',
+    changes: { generator: { gcPauseMsMax: 21 } },
+    status: 'warn',
+  },
+  {
+    id: 'event-loop-lag',
+    what: 'with a p99 of 5 ms',
+    changes: { generator: { eventLoopLagMsP99: 5 } },
+    status: 'pass',
+  },
+  {
+    id: 'event-loop-lag',
+    what: 'with a p99 above 5 ms',
+    changes: { generator: { eventLoopLagMsP99: 5.5 } },
+    status: 'warn',
+  },
+  { id: 'errors', what: 'with no failed request', changes: {}, status: 'pass' },
   {
     id: 'errors',
-    what: 'with one',
+    what: 'with one failed request',
     changes: { phase: { completed: 5999, errors: { Unavailable: 1 } } },
     status: 'warn',
   },
-  { id: 'clients', what: 'with some free', changes: {}, status: 'pass' },
-  { id: 'clients', what: 'all waiting', changes: { phase: { service: histogram(6000, 500) } }, status: 'warn' },
+  { id: 'clients', what: 'with some clients idle', changes: {}, status: 'pass' },
+  {
+    id: 'clients',
+    what: 'with all clients waiting for responses',
+    changes: { phase: { service: histogram(6000, 500) } },
+    status: 'warn',
+  },
 ];

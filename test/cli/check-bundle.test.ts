@@ -166,10 +166,13 @@ ExecStart=/opt/etcd-v3.6.1/etcd --discovery-token planted --discovery-endpoints 
   );
 
   it.each([
-    { what: 'events fill the database', kind: '/registry/events' },
-    { what: 'the quota fills with what a lock writes', kind: '/registry/leases' },
-    { what: 'a member differs, and has a key that the others lack', kind: '/registry/pods' },
-    { what: 'a slow disk has to write what an operator reports', kind: '/registry/argoproj.io/workflows' },
+    { what: 'Kubernetes events fill the database', kind: '/registry/events' },
+    { what: 'frequent writes to one lock key bring the database close to its quota', kind: '/registry/leases' },
+    { what: 'a member has a different hash, and a key that the others lack', kind: '/registry/pods' },
+    {
+      what: 'an operator constantly updates one object, and the leader has a slow disk',
+      kind: '/registry/argoproj.io/workflows',
+    },
   ])('names the Kubernetes resource kind $kind, but no private prefix or key (scenario $what)', ({ what, kind }) => {
     const { evidence } = clusterCases.find((each) => each.what === what)!;
     const files = readTar(gunzipSync(packed(forOthers({ cluster: evidence, host: null }))));

@@ -85,7 +85,9 @@ it('the last hour of history is compacted too if nothing else can free enough sp
 });
 
 it("a compaction keeps an hour of history if the members' metrics show how many revisions that is", () => {
-  const { evidence } = cases.find(({ what }) => what === 'the quota is full of unused space')!;
+  const { evidence } = cases.find(
+    ({ what }) => what === 'the database has reached its quota and is mostly fragmented free space',
+  )!;
   const compaction = (of: ClusterEvidence): unknown =>
     spaceProcedure(of).steps.find((step) => step.do === 'compact')?.revision;
   expect(compaction(evidence)).toBe(79_500); // of 80,000, with 500 changes an hour

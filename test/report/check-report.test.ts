@@ -5,7 +5,9 @@ import { checkJunit } from '../../src/report/junit.ts';
 import { clusterCases, healthy } from '../checks/cluster-cases.ts';
 import { judgeCluster } from '../tools/judges.ts';
 
-const full = judgeCluster(clusterCases.find(({ what }) => what.startsWith('the quota is full'))!.evidence);
+const full = judgeCluster(
+  clusterCases.find(({ what }) => what.startsWith('the database has reached its quota'))!.evidence,
+);
 
 describe('the HTML report of a check', () => {
   const page = renderAnswerPage(full, 'quorumbench 1.0.0');

@@ -80,20 +80,20 @@ const bytes64 = new Uint8Array(64 * 1024);
 
 const floods: readonly Attack[] = [
   flood('rapid reset', 'CVE-2023-44487', (i) => concat(open(id(i), '/t.T/Hold'), resetStream(id(i), ErrorCode.CANCEL))),
-  flood('rapid reset of calls that are answered', 'CVE-2023-44487', (i) =>
+  flood('rapid reset of calls that the server completes', 'CVE-2023-44487', (i) =>
     concat(unary(id(i)), resetStream(id(i), ErrorCode.CANCEL)),
   ),
-  flood('made you reset: windows of 0', 'CVE-2025-8671', (i) =>
+  flood('MadeYouReset with WINDOW_UPDATE increments of 0', 'CVE-2025-8671', (i) =>
     concat(open(id(i), '/t.T/Hold'), windowUpdate(id(i), 0)),
   ),
-  flood('made you reset: malformed requests', 'CVE-2025-8671', (i) => open(id(i), '/t.T/Hold', { connection: 'x' })),
-  flood('made you reset: DATA behind the end', 'CVE-2025-8671', (i) =>
+  flood('MadeYouReset with malformed requests', 'CVE-2025-8671', (i) => open(id(i), '/t.T/Hold', { connection: 'x' })),
+  flood('MadeYouReset with DATA after END_STREAM', 'CVE-2025-8671', (i) =>
     concat(unary(id(i), '', '/t.T/Hold'), data(id(i), new Uint8Array(1))),
   ),
   flood('CONTINUATION flood', 'CVE-2024-27316', () => continuation(1, bytes64.subarray(0, 1_000).fill(0x82), 0), [
     headers(1, block(requestHeaders()), 0),
   ]),
-  flood('CONTINUATION flood of nothing', 'CVE-2024-27316', () => continuation(1, new Uint8Array(0), 0), [
+  flood('flood of empty CONTINUATION frames', 'CVE-2024-27316', () => continuation(1, new Uint8Array(0), 0), [
     headers(1, block(requestHeaders()), 0),
   ]),
   flood('PING flood', 'CVE-2019-9512', () => ping('12345678')),
@@ -107,7 +107,7 @@ const floods: readonly Attack[] = [
     open(1, '/t.T/Chat'),
     data(1, message(new Uint8Array(2_000_000)).slice(0, 5)),
   ]),
-  flood('requests without end, none answered', 'limit connectionBytesMax', (i) => unary(id(i), '', '/t.T/Hold')),
+  flood('flood of requests that never complete', 'limit connectionBytesMax', (i) => unary(id(i), '', '/t.T/Hold')),
 ];
 
 const mistakes: readonly Attack[] = [
@@ -118,16 +118,16 @@ const mistakes: readonly Attack[] = [
     concat(windowUpdate(0, 2 ** 31 - 1), windowUpdate(0, 1)),
   ),
   mistake('an even stream id', '9113 5.1.1', 'PROTOCOL_ERROR', unary(2)),
-  mistake('a stream id that goes back', '9113 5.1.1', 'PROTOCOL_ERROR', concat(unary(9), unary(7))),
+  mistake('a decreasing stream id', '9113 5.1.1', 'PROTOCOL_ERROR', concat(unary(9), unary(7))),
   mistake('a frame of 16 MB', '9113 4.2', 'FRAME_SIZE_ERROR', frame(0, 0, 1, new Uint8Array(100), 0xffffff)),
   mistake(
-    'a header block that is no HPACK',
+    'a header block that is not valid HPACK',
     '9113 4.3',
     'COMPRESSION_ERROR',
     headers(1, new Uint8Array(10_000).fill(0xff)),
   ),
   mistake(
-    'a table beyond its limit',
+    'an HPACK table size update above the limit',
     '7541 6.3',
     'COMPRESSION_ERROR',
     headers(1, Uint8Array.of(0x3f, 0xff, 0xff, 0x7f)),
@@ -168,7 +168,7 @@ const lists: readonly Attack[] = [
     concat(block(requestHeaders()), new Uint8Array(16_000).fill(0xbe)),
   ),
   oversized(
-    '3,000 fields of two octets',
+    '3,000 header fields of two octets each',
     'limit headerFieldsMax',
     new Uint8Array(0),
     concat(block(requestHeaders()), tiny),
@@ -204,14 +204,16 @@ const speak = (port: number) => Attacker.connect(port);
 const greet = (port: number) => Attacker.greet(port);
 
 const slowness: readonly Attack[] = [
-  slow('no preface at all', 'limit prefaceMs', 'closed', speak, []),
-  slow('a preface octet by octet', 'limit prefaceMs', 'PROTOCOL_ERROR', speak, octets(preface, 12)),
-  slow('headers octet by octet', 'limit slowFrameMs', calm, greet, octets(open(1), 12)),
-  slow('a block that never ends', 'limit slowFrameMs', calm, greet, [headers(1, block(requestHeaders()), 0)]),
+  slow('no connection preface', 'limit prefaceMs', 'closed', speak, []),
+  slow('a connection preface trickled octet by octet', 'limit prefaceMs', 'PROTOCOL_ERROR', speak, octets(preface, 12)),
+  slow('headers trickled octet by octet', 'limit slowFrameMs', calm, greet, octets(open(1), 12)),
+  slow('a header block that is never finished', 'limit slowFrameMs', calm, greet, [
+    headers(1, block(requestHeaders()), 0),
+  ]),
 ];
 
 const stalledReader: Attack = {
-  name: 'a reader that asks for 600 MB and reads nothing',
+  name: 'a client that requests 600 MB and reads nothing',
   against: 'limits outputStopBytes, connectionBytesMax, stalledReaderMs',
   answer: 'closed',
   run: async (port) => {
@@ -227,7 +229,7 @@ const stalledReader: Attack = {
 };
 
 const halfMessages: Attack = {
-  name: 'a thousand messages of 2 MB, half of each',
+  name: 'a thousand unfinished messages that each announce 2 MB',
   against: 'limit connectionBytesMax',
   answer: 'refused',
   run: async (port) => {

@@ -39,7 +39,7 @@ function sentBytes(rig: ClientRig, streamId: number): number {
 export const clientConnectionRows: readonly ClientRow[] = [
   {
     section: '9113 3.4',
-    says: 'the client speaks first: preface, then SETTINGS without pushes',
+    says: 'the client first sends the preface, then SETTINGS that disable server push',
     rig: { handshake: false },
     calls: 0,
     send: (rig) => {
@@ -82,7 +82,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 4.3',
-    says: 'a header block that is no HPACK',
+    says: 'a header block that is not valid HPACK',
     send: headers(1, Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x7f)),
     expect: lost('COMPRESSION_ERROR', 'integer is too large'),
   },
@@ -119,7 +119,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 5.1.2',
-    says: 'calls beyond the limit of the server wait for their turn',
+    says: "calls beyond the server's MAX_CONCURRENT_STREAMS are queued",
     rig: { settings: [[Setting.MAX_CONCURRENT_STREAMS, 1]] },
     calls: 2,
     send: answer(1),
@@ -127,7 +127,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 5.1.2',
-    says: 'a limit of 0 holds every call back until it is raised',
+    says: 'calls are queued until a MAX_CONCURRENT_STREAMS of 0 is raised',
     rig: { settings: [[Setting.MAX_CONCURRENT_STREAMS, 0]] },
     send: (rig) => {
       rig.lines.push('none yet');
@@ -137,19 +137,19 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 6.1',
-    says: 'padding is left out of the message',
+    says: 'DATA padding is stripped from the message',
     send: concat(headers(1, responseHeaders()), data(1, padded(message('xyz'), 5), Flag.PADDED), trailers(1)),
     expect: ok,
   },
   {
     section: '9113 6.1',
-    says: 'DATA on the connection',
+    says: 'DATA on stream 0',
     send: data(0, ascii('x')),
     expect: lost('PROTOCOL_ERROR', 'a frame has no stream ID'),
   },
   {
     section: '9113 6.2',
-    says: 'a block in two pieces',
+    says: 'a header block split across two frames',
     send: concat(
       headers(1, block(responseHeaders()).slice(0, 9), 0),
       continuation(1, block(responseHeaders()).slice(9)),
@@ -172,7 +172,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 6.5.2',
-    says: 'a server that allows itself to be pushed to',
+    says: 'ENABLE_PUSH 1 from a server',
     send: settings([[Setting.ENABLE_PUSH, 1]]),
     expect: lost('PROTOCOL_ERROR', 'SETTINGS has an illegal value'),
   },
@@ -190,7 +190,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 6.5.2',
-    says: 'MAX_HEADER_LIST_SIZE below a call fails the call, not the connection',
+    says: "request headers above the server's MAX_HEADER_LIST_SIZE fail the call, not the connection",
     rig: { settings: [[Setting.MAX_HEADER_LIST_SIZE, 100]] },
     calls: 0,
     send: (rig) => {
@@ -213,13 +213,13 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 8.4',
-    says: 'a push that nobody allowed',
+    says: 'PUSH_PROMISE while server push is disabled',
     send: frame(FrameType.PUSH_PROMISE, Flag.END_HEADERS, 1, concat(uint32(2), block(responseHeaders()))),
     expect: lost('PROTOCOL_ERROR', 'PUSH_PROMISE received, but server push is disabled'),
   },
   {
     section: '9113 6.7',
-    says: 'PING is answered with its octets',
+    says: 'PING is acknowledged with the same payload',
     send: ping('87654321'),
     expect: ['PING ACK 87654321'],
   },
@@ -262,7 +262,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 6.9.1',
-    says: 'we send no more than the stream window, and go on when it grows',
+    says: 'sending stops at the stream window, and resumes when the window grows',
     rig: { settings: [[Setting.INITIAL_WINDOW_SIZE, 100]] },
     calls: 0,
     send: (rig) => {
@@ -275,7 +275,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 6.9.2',
-    says: 'a smaller INITIAL_WINDOW_SIZE makes windows negative, and the debt is paid first',
+    says: 'a smaller INITIAL_WINDOW_SIZE makes a window negative, and sending waits until it is positive',
     rig: { settings: [[Setting.INITIAL_WINDOW_SIZE, 500]] },
     calls: 0,
     send: (rig) => {
@@ -289,14 +289,14 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 6.8',
-    says: 'GOAWAY ends the calls above its stream, and lets the others finish',
+    says: 'GOAWAY fails the calls above its last stream id, and lets the others finish',
     calls: 2,
     send: concat(goaway(1, ErrorCode.NO_ERROR), answer(1)),
     expect: ['call 2 Unavailable (the server sent GOAWAY NO_ERROR)', "call 1 OK 'xyz'", 'GOAWAY NO_ERROR'],
   },
   {
     section: '9113 6.8',
-    says: 'a GOAWAY of warning, then one of the last stream',
+    says: 'graceful shutdown: a GOAWAY with the maximum stream id, then one with the real last stream id',
     calls: 2,
     send: concat(goaway(2 ** 31 - 1, ErrorCode.NO_ERROR), answer(1), goaway(1, ErrorCode.NO_ERROR)),
     expect: ["call 1 OK 'xyz'", 'call 2 Unavailable (the server sent GOAWAY NO_ERROR)', 'GOAWAY NO_ERROR'],
@@ -313,13 +313,13 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '9113 6.8',
-    says: 'the reason of a GOAWAY is passed on',
+    says: 'the debug data of a GOAWAY appears in the error of the call',
     send: goaway(0, ErrorCode.ENHANCE_YOUR_CALM, 'too_many_pings'),
     expect: ['call 1 Unavailable (the server sent GOAWAY ENHANCE_YOUR_CALM "too_many_pings")', 'GOAWAY NO_ERROR'],
   },
   {
     section: '9113 6.8',
-    says: 'a GOAWAY that names more streams than the one before',
+    says: 'a GOAWAY with a higher last stream id than the previous GOAWAY',
     calls: 2,
     send: concat(goaway(1, ErrorCode.NO_ERROR), goaway(3, ErrorCode.NO_ERROR)),
     expect: [
@@ -336,7 +336,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
   },
   {
     section: '7541 4.2',
-    says: 'a table of 0 is announced at the start of our next block',
+    says: 'after HEADER_TABLE_SIZE 0, the next header block starts with a table size update',
     rig: { settings: [[Setting.HEADER_TABLE_SIZE, 0]] },
     calls: 0,
     send: (rig) => {
@@ -348,7 +348,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
 ];
 
 export const clientCallRows: readonly ClientRow[] = [
-  { section: '9113 8.1', says: 'HEADERS, DATA, trailers', send: answer(1), expect: ok },
+  { section: '9113 8.1', says: 'a normal response of HEADERS, DATA and trailers', send: answer(1), expect: ok },
   {
     section: '9113 8.1',
     says: 'DATA before HEADERS',
@@ -357,25 +357,25 @@ export const clientCallRows: readonly ClientRow[] = [
   },
   {
     section: '9113 8.1',
-    says: 'HEADERS twice without an end',
+    says: 'a second HEADERS frame without END_STREAM',
     send: concat(headers(1, responseHeaders()), headers(1, [['x', 'y']])),
     expect: [broke('HEADERS in the middle of a response'), 'RST_STREAM 1 PROTOCOL_ERROR'],
   },
   {
     section: '9113 8.1',
-    says: 'interim answers come before the answer',
+    says: '1xx responses before the final response are skipped',
     send: concat(headers(1, [[':status', '103']]), headers(1, [[':status', '100']]), answer(1)),
     expect: ok,
   },
   {
     section: '9113 8.1',
-    says: 'an interim answer that ends the stream',
+    says: 'a 1xx response with END_STREAM',
     send: headers(1, [[':status', '103']], whole),
     expect: [broke('a 1xx answer ends the stream'), 'RST_STREAM 1 PROTOCOL_ERROR'],
   },
   {
     section: '9113 8.1',
-    says: 'a server that has answered and does not want the rest',
+    says: 'a complete response and RST_STREAM NO_ERROR before the request is fully sent',
     rig: { settings: [[Setting.INITIAL_WINDOW_SIZE, 0]] },
     send: concat(answer(1), resetStream(1, ErrorCode.NO_ERROR)),
     expect: [...ok, 'RST_STREAM 1 CANCEL'],
@@ -388,25 +388,25 @@ export const clientCallRows: readonly ClientRow[] = [
   },
   {
     section: '9113 8.2.1',
-    says: 'a line feed in a value',
+    says: 'a line feed in a header value',
     send: headers(1, responseHeaders({ x: 'a\nb' })),
     expect: [broke('a field value has an illegal octet'), 'RST_STREAM 1 PROTOCOL_ERROR'],
   },
   {
     section: '9113 8.2.2',
-    says: 'connection in an answer',
+    says: 'a "connection" header in a response',
     send: headers(1, responseHeaders({ connection: 'close' })),
     expect: [broke('a connection-specific field'), 'RST_STREAM 1 PROTOCOL_ERROR'],
   },
   {
     section: '9113 8.3',
-    says: 'a pseudo-header behind a regular field',
+    says: 'a pseudo-header after a regular field',
     send: headers(1, [['x', 'y'], ...responseHeaders()]),
     expect: [broke(':status comes twice or late'), 'RST_STREAM 1 PROTOCOL_ERROR'],
   },
   {
     section: '9113 8.3',
-    says: 'a pseudo-header of requests',
+    says: 'a request pseudo-header in a response',
     send: headers(1, [[':path', '/'], ...responseHeaders()]),
     expect: [broke('a pseudo-field that is not :status'), 'RST_STREAM 1 PROTOCOL_ERROR'],
   },
@@ -428,7 +428,7 @@ export const clientCallRows: readonly ClientRow[] = [
   },
   {
     section: '9113 8.3.2',
-    says: 'an answer without :status',
+    says: 'a response without :status',
     send: headers(1, responseHeaders({ ':status': null })),
     expect: [broke(':status is missing'), 'RST_STREAM 1 PROTOCOL_ERROR'],
   },
@@ -440,7 +440,7 @@ export const clientCallRows: readonly ClientRow[] = [
   },
   {
     section: '9113 8.3.2',
-    says: 'a :status that is no number',
+    says: 'a non-numeric :status',
     send: headers(1, responseHeaders({ ':status': '2xx' })),
     expect: [broke(':status is not three digits'), 'RST_STREAM 1 PROTOCOL_ERROR'],
   },
@@ -459,7 +459,7 @@ export const clientCallRows: readonly ClientRow[] = [
   },
   {
     section: '9113 5.1',
-    says: 'a block for a call that we cancelled still teaches the table',
+    says: 'a header block for a cancelled call still updates the HPACK dynamic table',
     calls: 0,
     send: (rig) => {
       rig.connection.cancel(rig.call());
@@ -493,19 +493,19 @@ const foreign = (status: number) =>
 export const clientGrpcRows: readonly ClientRow[] = [
   {
     section: 'gRPC Responses',
-    says: 'an error without a message',
+    says: 'an error status without grpc-message',
     send: trailersOnly('5'),
     expect: ['call 1 NotFound'],
   },
   {
     section: 'gRPC Responses',
-    says: 'an error in trailers behind HEADERS',
+    says: 'an error status in trailers after HEADERS',
     send: concat(headers(1, responseHeaders()), trailers(1, '9', [['grpc-message', 'no']])),
     expect: ['call 1 FailedPrecondition (no)'],
   },
   {
     section: 'gRPC Responses',
-    says: 'the trailers come in a chunk of their own',
+    says: 'the trailers arrive in a separate socket read',
     send: (rig) => {
       rig.send(headers(1, responseHeaders()), data(1, message('xyz')));
       rig.send(trailers(1));
@@ -520,13 +520,13 @@ export const clientGrpcRows: readonly ClientRow[] = [
   },
   {
     section: 'gRPC Responses',
-    says: 'a code that gRPC does not know',
+    says: 'an unknown grpc-status code',
     send: trailersOnly('77'),
     expect: ['call 1 Code(77)'],
   },
   {
     section: 'gRPC Responses',
-    says: 'a grpc-status that is no number',
+    says: 'a non-numeric grpc-status',
     send: trailersOnly('x'),
     expect: ['call 1 Unknown'],
   },
@@ -538,25 +538,25 @@ export const clientGrpcRows: readonly ClientRow[] = [
   },
   {
     section: 'gRPC Responses',
-    says: 'DATA ends the stream where trailers should',
+    says: 'DATA with END_STREAM instead of trailers',
     send: concat(headers(1, responseHeaders()), data(1, message('xyz'), Flag.END_STREAM)),
     expect: ['call 1 Internal (server closed the stream without sending trailers)'],
   },
   {
     section: 'gRPC Responses',
-    says: 'OK without a message',
+    says: 'status OK without a response message',
     send: trailersOnly('0'),
     expect: ['call 1 Internal (the server answered OK without a message)'],
   },
   {
     section: 'gRPC Responses',
-    says: 'two messages to a unary call',
+    says: 'two response messages for a unary call',
     send: concat(headers(1, responseHeaders()), data(1, concat(message('a'), message('b'))), trailers(1)),
     expect: ['call 1 Internal (the server answered with more than one message)', 'RST_STREAM 1 CANCEL'],
   },
   {
     section: 'gRPC Responses',
-    says: 'an error behind a message is an error',
+    says: 'an error status after a response message fails the call',
     send: concat(headers(1, responseHeaders()), data(1, message('xyz')), trailers(1, '14')),
     expect: ['call 1 Unavailable'],
   },
@@ -573,13 +573,13 @@ export const clientGrpcRows: readonly ClientRow[] = [
   },
   {
     section: 'gRPC Length-Prefixed-Message',
-    says: 'trailers inside a message',
+    says: 'trailers in the middle of a message',
     send: concat(headers(1, responseHeaders()), data(1, message('xyz').slice(0, 6)), trailers(1)),
     expect: ['call 1 Internal (the server ended the stream in the middle of a message)'],
   },
   {
     section: 'gRPC Length-Prefixed-Message',
-    says: 'a message beyond the limit, by its prefix',
+    says: 'a length prefix above the message size limit',
     rig: { limits: { messageBytesMax: 10 } },
     send: concat(headers(1, responseHeaders()), data(1, message('x'.repeat(11)).slice(0, 5))),
     expect: ['call 1 ResourceExhausted (grpc: received message larger than max (11 vs. 10))', 'RST_STREAM 1 CANCEL'],
@@ -664,7 +664,7 @@ export const clientGrpcRows: readonly ClientRow[] = [
   })),
   {
     section: 'gRPC HTTP mapping',
-    says: 'an answer that is no gRPC',
+    says: 'an HTTP 200 response with content-type text/html',
     send: headers(1, [
       [':status', '200'],
       ['content-type', 'text/html'],
@@ -673,7 +673,7 @@ export const clientGrpcRows: readonly ClientRow[] = [
   },
   {
     section: 'gRPC Timeout',
-    says: 'a call whose time is up is cancelled',
+    says: 'a call is cancelled when its deadline expires',
     calls: 0,
     send: (rig) => {
       rig.call('/t.T/Echo', 'abc', 500);
@@ -696,7 +696,7 @@ export const clientGrpcRows: readonly ClientRow[] = [
   },
   {
     section: 'gRPC Requests',
-    says: 'the headers of a call, in the order of the protocol',
+    says: 'request headers are sent in the order that the protocol specifies',
     calls: 0,
     send: (rig) => {
       rig.call('/t.T/Echo', 'abc', 0, [['token', 'secret']]);
@@ -715,7 +715,7 @@ export const clientGrpcRows: readonly ClientRow[] = [
   },
   {
     section: 'gRPC Requests',
-    says: 'metadata that must not be sent fails its call',
+    says: 'metadata with an unprintable value fails the call',
     calls: 0,
     send: (rig) => {
       rig.call('/t.T/Echo', 'abc', 0, [['x', 'a\nb']]);
@@ -725,7 +725,7 @@ export const clientGrpcRows: readonly ClientRow[] = [
   },
   {
     section: 'gRPC Streaming',
-    says: 'messages, then OK',
+    says: 'a streaming call delivers its messages, then status OK',
     calls: 0,
     send: (rig) => {
       const stream = rig.stream();
@@ -739,7 +739,7 @@ export const clientGrpcRows: readonly ClientRow[] = [
   },
   {
     section: 'gRPC Streaming',
-    says: 'a paused stream withholds credit and delivers when it is resumed',
+    says: 'a paused stream sends no WINDOW_UPDATE and delivers no messages until it is resumed',
     calls: 0,
     rig: { limits: { streamWindowBytes: 65_535 } },
     send: (rig) => {

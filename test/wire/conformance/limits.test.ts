@@ -190,7 +190,7 @@ const floods: readonly FloodRow[] = [
   },
   {
     limit: 'continuationFramesMax',
-    says: 'CONTINUATION frames of one block',
+    says: 'CONTINUATION frames of one header block',
     rig: { limits: { continuationFramesMax: 3 } },
     within: concat(
       headers(1, block(requestHeaders('/t.T/Hold')), 0),

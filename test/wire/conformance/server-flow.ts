@@ -98,7 +98,7 @@ export const flowRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.9.1',
-    says: 'we send no more than the connection window of 65,535',
+    says: 'sending stops at the connection window of 65,535 octets',
     rig: { settings: [[Setting.INITIAL_WINDOW_SIZE, 1_000_000]] },
     send: (rig) => {
       rig.send(unary(1, '', '/t.T/Pour'));
@@ -110,7 +110,7 @@ export const flowRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.9.1',
-    says: 'we send no more than the stream window, and go on when it grows',
+    says: 'sending stops at the stream window, and resumes when the window grows',
     rig: { settings: [[Setting.INITIAL_WINDOW_SIZE, 100]] },
     send: (rig) => {
       rig.send(windowUpdate(0, 1_000_000), unary(1, '', '/t.T/Pour'));
@@ -134,7 +134,7 @@ export const flowRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.9.2',
-    says: 'a smaller one makes windows negative, and the debt is paid first',
+    says: 'a smaller INITIAL_WINDOW_SIZE makes a window negative, and sending waits until it is positive',
     rig: { settings: [[Setting.INITIAL_WINDOW_SIZE, 1_000]] },
     send: (rig) => {
       rig.send(unary(1, '', '/t.T/Pour'), settings([[Setting.INITIAL_WINDOW_SIZE, 100]]), windowUpdate(1, 900));
@@ -152,7 +152,7 @@ export const flowRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.9.2',
-    says: 'INITIAL_WINDOW_SIZE leaves the connection window alone',
+    says: 'INITIAL_WINDOW_SIZE does not change the connection window',
     rig: { settings: [[Setting.INITIAL_WINDOW_SIZE, 2 ** 31 - 1]] },
     send: (rig) => {
       rig.send(unary(1, '', '/t.T/Pour'));
@@ -162,7 +162,7 @@ export const flowRows: readonly ServerRow[] = [
   },
   {
     section: '9113 5.2.2',
-    says: 'a message larger than any window arrives, because windows are refilled while it does',
+    says: 'a message larger than the flow-control windows is received, because the windows are replenished',
     rig: { limits: { streamWindowBytes: 20_000, connectionWindowBytes: 65_535 } },
     send: (rig) => {
       const whole = message(new Uint8Array(300_000));
@@ -181,7 +181,7 @@ export const flowRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.9',
-    says: 'DATA of a stream that is gone is given back to the connection',
+    says: 'DATA on a reset stream is credited back to the connection window',
     rig: { limits: { connectionWindowBytes: 65_535 } },
     send: (rig) => {
       rig.send(headersOnly(rig));

@@ -46,7 +46,7 @@ export const prefaceRows: readonly ServerRow[] = [
   },
   {
     section: '9113 3.4',
-    says: 'other octets than the preface',
+    says: 'an invalid connection preface',
     rig: bare,
     send: ascii('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\r'),
     expect: ['SETTINGS', 'GOAWAY PROTOCOL_ERROR'],
@@ -60,7 +60,7 @@ export const prefaceRows: readonly ServerRow[] = [
   },
   {
     section: '9113 3.4',
-    says: 'half a preface is waited for',
+    says: 'the server waits for the rest of a partial preface',
     rig: bare,
     send: preface.slice(0, 12),
     expect: ['SETTINGS'],
@@ -140,13 +140,13 @@ export const frameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 4.2',
-    says: 'the head alone of a frame that is longer than allowed',
+    says: 'only the frame header of an oversized frame',
     send: frame(FrameType.DATA, 0, 1, ascii(''), 0xffffff),
     expect: ['GOAWAY FRAME_SIZE_ERROR'],
   },
   {
     section: '9113 4.3',
-    says: 'a header block that is no HPACK',
+    says: 'a header block that is not valid HPACK',
     send: headers(1, Uint8Array.of(0x80)),
     expect: ['GOAWAY COMPRESSION_ERROR'],
   },
@@ -158,7 +158,7 @@ export const frameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 4.3',
-    says: 'a block of a refused stream still teaches the table',
+    says: 'the header block of a refused stream still updates the HPACK dynamic table',
     rig: { limits: { concurrentStreamsMax: 1 } },
     send: concat(
       open(1, '/t.T/Hold'),
@@ -171,7 +171,7 @@ export const frameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 4.3',
-    says: 'a block in three pieces',
+    says: 'a header block split across three frames',
     send: concat(
       headers(1, request.slice(0, 7), 0),
       continuation(1, request.slice(7, 30), 0),
@@ -182,7 +182,7 @@ export const frameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 4.3',
-    says: 'an empty CONTINUATION in a block',
+    says: 'an empty CONTINUATION in a header block',
     send: concat(
       headers(1, request, 0),
       continuation(1, ascii(''), 0),
@@ -215,19 +215,19 @@ export const streamRows: readonly ServerRow[] = [
   },
   {
     section: '9113 5.1',
-    says: 'DATA behind END_STREAM while the call runs',
+    says: 'DATA after END_STREAM while the call runs',
     send: concat(unary(1, 'abc', '/t.T/Hold'), data(1, ascii('x'))),
     expect: ['RST_STREAM 1 STREAM_CLOSED'],
   },
   {
     section: '9113 5.1',
-    says: 'HEADERS behind END_STREAM while the call runs',
+    says: 'HEADERS after END_STREAM while the call runs',
     send: concat(unary(1, 'abc', '/t.T/Hold'), headers(1, [['x', 'y']], 5)),
     expect: ['RST_STREAM 1 STREAM_CLOSED'],
   },
   {
     section: '9113 5.1',
-    says: 'WINDOW_UPDATE behind END_STREAM is welcome',
+    says: 'WINDOW_UPDATE after END_STREAM is accepted',
     send: concat(unary(1, 'abc', '/t.T/Hold'), windowUpdate(1, 5)),
     expect: [],
   },
@@ -303,37 +303,37 @@ export const streamRows: readonly ServerRow[] = [
   },
   {
     section: '9113 5.1.1',
-    says: 'the highest stream id there is',
+    says: 'the maximum stream id, 2^31-1',
     send: unary(0x7fffffff),
     expect: served(0x7fffffff),
   },
   {
     section: '9113 5.1.2',
-    says: 'a stream beyond the limit',
+    says: 'a stream beyond MAX_CONCURRENT_STREAMS',
     rig: { limits: { concurrentStreamsMax: 2 } },
     send: concat(open(1, '/t.T/Hold'), open(3, '/t.T/Hold'), unary(5)),
     expect: ['RST_STREAM 5 REFUSED_STREAM'],
   },
   {
     section: '9113 5.1.2',
-    says: 'a stream that ended makes room for another',
+    says: 'a closed stream no longer counts against MAX_CONCURRENT_STREAMS',
     rig: { limits: { concurrentStreamsMax: 1 } },
     send: concat(unary(1), unary(3)),
     expect: [...served(1), ...served(3)],
   },
   {
     section: '9113 5.4.1',
-    says: 'nothing is answered behind a GOAWAY for an error',
+    says: 'frames after a connection error get no response',
     send: concat(data(0, ascii('x')), unary(1), ping('12345678')),
     expect: ['GOAWAY PROTOCOL_ERROR'],
   },
 ];
 
 export const dataRows: readonly ServerRow[] = [
-  { section: '9113 6.1', says: 'DATA on the connection', send: data(0, ascii('x')), expect: ['GOAWAY PROTOCOL_ERROR'] },
+  { section: '9113 6.1', says: 'DATA on stream 0', send: data(0, ascii('x')), expect: ['GOAWAY PROTOCOL_ERROR'] },
   {
     section: '9113 6.1',
-    says: 'padding is left out of the message',
+    says: 'DATA padding is stripped from the message',
     send: concat(open(1), data(1, padded(message('abc'), 7), Flag.PADDED | Flag.END_STREAM)),
     expect: served(1),
   },
@@ -345,13 +345,13 @@ export const dataRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.1',
-    says: 'nothing but padding',
+    says: 'a DATA frame that contains only padding',
     send: concat(open(1), data(1, padded(ascii(''), 9), Flag.PADDED), data(1, message('abc'), Flag.END_STREAM)),
     expect: served(1),
   },
   {
     section: '9113 6.1',
-    says: 'padding as long as the payload',
+    says: 'a pad length equal to the DATA payload length',
     send: concat(open(1), data(1, padded(ascii('abc'), 4, 0), Flag.PADDED)),
     expect: ['GOAWAY PROTOCOL_ERROR'],
   },
@@ -366,19 +366,19 @@ export const dataRows: readonly ServerRow[] = [
 export const headersRows: readonly ServerRow[] = [
   {
     section: '9113 6.2',
-    says: 'HEADERS on the connection',
+    says: 'HEADERS on stream 0',
     send: headers(0, request),
     expect: ['GOAWAY PROTOCOL_ERROR'],
   },
   {
     section: '9113 6.2',
-    says: 'padding behind the block',
+    says: 'padding after the header block',
     send: concat(headers(1, padded(request, 30), Flag.END_HEADERS | Flag.PADDED), data(1, message('abc'), 1)),
     expect: served(1),
   },
   {
     section: '9113 6.2',
-    says: 'padding longer than the payload',
+    says: 'a pad length that exceeds the rest of the HEADERS payload',
     send: headers(1, padded(ascii('ab'), 3, 0), Flag.END_HEADERS | Flag.PADDED),
     expect: ['GOAWAY PROTOCOL_ERROR'],
   },
@@ -411,7 +411,7 @@ export const headersRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.2',
-    says: 'priority fields cut short',
+    says: 'truncated priority fields in HEADERS',
     send: headers(1, ascii('abcd'), Flag.END_HEADERS | Flag.PRIORITY),
     expect: ['GOAWAY FRAME_SIZE_ERROR'],
   },
@@ -455,7 +455,7 @@ export const smallFrameRows: readonly ServerRow[] = [
     send: priority(1, 1),
     expect: ['GOAWAY PROTOCOL_ERROR'],
   },
-  { section: '9113 6.3', says: 'PRIORITY on the connection', send: priority(0), expect: ['GOAWAY PROTOCOL_ERROR'] },
+  { section: '9113 6.3', says: 'PRIORITY on stream 0', send: priority(0), expect: ['GOAWAY PROTOCOL_ERROR'] },
   {
     section: '9113 6.3',
     says: 'PRIORITY of four octets',
@@ -464,7 +464,7 @@ export const smallFrameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.4',
-    says: 'RST_STREAM on the connection',
+    says: 'RST_STREAM on stream 0',
     send: resetStream(0, ErrorCode.CANCEL),
     expect: ['GOAWAY PROTOCOL_ERROR'],
   },
@@ -476,7 +476,7 @@ export const smallFrameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.4',
-    says: 'RST_STREAM ends the call',
+    says: 'RST_STREAM cancels the call',
     send: (rig) => {
       rig.send(open(1, '/t.T/Chat'), resetStream(1, ErrorCode.CANCEL));
       rig.lines.push(...rig.told);
@@ -485,23 +485,28 @@ export const smallFrameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 7',
-    says: 'an unknown error code is an error like any other',
+    says: 'RST_STREAM with an unknown error code is accepted',
     send: concat(open(1, '/t.T/Chat'), resetStream(1, 0xdeadbeef)),
     expect: [],
   },
   {
     section: '9113 6.6',
-    says: 'a client pushes',
+    says: 'PUSH_PROMISE from a client',
     send: concat(open(1, '/t.T/Sum'), frame(FrameType.PUSH_PROMISE, 4, 1, concat(uint32(2), request))),
     expect: ['GOAWAY PROTOCOL_ERROR'],
   },
   {
     section: '9113 6.7',
-    says: 'PING is answered with its octets',
+    says: 'PING is acknowledged with the same payload',
     send: ping('\0\xff345678'),
     expect: ['PING ACK \0\xff345678'],
   },
-  { section: '9113 6.7', says: 'an acknowledged PING is not answered', send: ping('12345678', Flag.ACK), expect: [] },
+  {
+    section: '9113 6.7',
+    says: 'a PING with the ACK flag gets no response',
+    send: ping('12345678', Flag.ACK),
+    expect: [],
+  },
   { section: '9113 6.7', says: 'PING of seven octets', send: ping('1234567'), expect: ['GOAWAY FRAME_SIZE_ERROR'] },
   {
     section: '9113 6.7',
@@ -523,7 +528,7 @@ export const smallFrameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.8',
-    says: 'what was open before a GOAWAY of the client is finished, then the connection',
+    says: 'after a GOAWAY from the client, open calls finish before the connection closes',
     send: concat(
       open(1),
       goaway(0, ErrorCode.NO_ERROR),
@@ -540,7 +545,7 @@ export const smallFrameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.10',
-    says: 'CONTINUATION behind END_HEADERS',
+    says: 'CONTINUATION after END_HEADERS',
     send: concat(open(1), continuation(1, request)),
     expect: ['GOAWAY PROTOCOL_ERROR'],
   },
@@ -552,7 +557,7 @@ export const smallFrameRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.10',
-    says: 'CONTINUATION on the connection',
+    says: 'CONTINUATION on stream 0',
     send: continuation(0, request),
     expect: ['GOAWAY PROTOCOL_ERROR'],
   },
@@ -573,7 +578,7 @@ export const settingsRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.5',
-    says: 'an acknowledgement with a payload',
+    says: 'a SETTINGS ACK with a payload',
     send: frame(FrameType.SETTINGS, Flag.ACK, 0, concat(ascii('\0\x03'), uint32(1))),
     expect: ['GOAWAY FRAME_SIZE_ERROR'],
   },
@@ -630,7 +635,7 @@ export const settingsRows: readonly ServerRow[] = [
   },
   {
     section: '9113 6.5.3',
-    says: 'each SETTINGS is acknowledged once, in its turn',
+    says: 'each SETTINGS frame is acknowledged once, in order',
     send: concat(settings(), ping('12345678'), settings()),
     expect: ['SETTINGS ACK', 'PING ACK 12345678', 'SETTINGS ACK'],
   },
@@ -648,7 +653,7 @@ export const settingsRows: readonly ServerRow[] = [
   },
   {
     section: '7541 4.2',
-    says: 'a table of 0 is announced at the start of our next block',
+    says: 'after HEADER_TABLE_SIZE 0, the next header block starts with a table size update',
     rig: { settings: [[Setting.HEADER_TABLE_SIZE, 0]] },
     send: (rig) => {
       rig.send(unary(1));

@@ -41,12 +41,12 @@ export const malformedRows: readonly ServerRow[] = [
   },
   {
     section: '9113 8.1.1',
-    says: 'a content-length that is no number',
+    says: 'a non-numeric content-length',
     send: with_({ 'content-length': '8x' }),
     expect: malformed,
   },
   { section: '9113 8.2.1', says: 'an upper-case field name', send: with_({ 'X-Upper': 'y' }), expect: malformed },
-  { section: '9113 8.2.1', says: 'a blank in a field name', send: with_({ 'x y': 'z' }), expect: malformed },
+  { section: '9113 8.2.1', says: 'a space in a field name', send: with_({ 'x y': 'z' }), expect: malformed },
   { section: '9113 8.2.1', says: 'a colon inside a field name', send: with_({ 'x:y': 'z' }), expect: malformed },
   {
     section: '9113 8.2.1',
@@ -61,25 +61,55 @@ export const malformedRows: readonly ServerRow[] = [
     expect: malformed,
   },
   { section: '9113 8.2.1', says: 'an empty field name', send: with_({ '': 'z' }), expect: malformed },
-  { section: '9113 8.2.1', says: 'NUL in a value', send: with_({ x: 'a\0b' }), expect: malformed },
-  { section: '9113 8.2.1', says: 'a line feed in a value', send: with_({ x: 'a\nb' }), expect: malformed },
-  { section: '9113 8.2.1', says: 'a carriage return in a value', send: with_({ x: 'a\rb' }), expect: malformed },
-  { section: '9113 8.2.1', says: 'a value that starts with a blank', send: with_({ x: ' a' }), expect: malformed },
-  { section: '9113 8.2.1', says: 'a value that ends with a tab', send: with_({ x: 'a\t' }), expect: malformed },
-  { section: '9113 8.2.2', says: 'connection', send: with_({ connection: 'close' }), expect: malformed },
-  { section: '9113 8.2.2', says: 'proxy-connection', send: with_({ 'proxy-connection': 'close' }), expect: malformed },
-  { section: '9113 8.2.2', says: 'keep-alive', send: with_({ 'keep-alive': 'timeout=1' }), expect: malformed },
+  { section: '9113 8.2.1', says: 'NUL in a header value', send: with_({ x: 'a\0b' }), expect: malformed },
+  { section: '9113 8.2.1', says: 'a line feed in a header value', send: with_({ x: 'a\nb' }), expect: malformed },
+  { section: '9113 8.2.1', says: 'a carriage return in a header value', send: with_({ x: 'a\rb' }), expect: malformed },
+  {
+    section: '9113 8.2.1',
+    says: 'a header value that starts with a space',
+    send: with_({ x: ' a' }),
+    expect: malformed,
+  },
+  { section: '9113 8.2.1', says: 'a header value that ends with a tab', send: with_({ x: 'a\t' }), expect: malformed },
   {
     section: '9113 8.2.2',
-    says: 'transfer-encoding',
+    says: 'a "connection" header in a request',
+    send: with_({ connection: 'close' }),
+    expect: malformed,
+  },
+  {
+    section: '9113 8.2.2',
+    says: 'a "proxy-connection" header in a request',
+    send: with_({ 'proxy-connection': 'close' }),
+    expect: malformed,
+  },
+  {
+    section: '9113 8.2.2',
+    says: 'a "keep-alive" header in a request',
+    send: with_({ 'keep-alive': 'timeout=1' }),
+    expect: malformed,
+  },
+  {
+    section: '9113 8.2.2',
+    says: 'a "transfer-encoding" header in a request',
     send: with_({ 'transfer-encoding': 'chunked' }),
     expect: malformed,
   },
-  { section: '9113 8.2.2', says: 'upgrade', send: with_({ upgrade: 'h2c' }), expect: malformed },
-  { section: '9113 8.2.2', says: 'te of something else than trailers', send: with_({ te: 'gzip' }), expect: malformed },
+  {
+    section: '9113 8.2.2',
+    says: 'an "upgrade" header in a request',
+    send: with_({ upgrade: 'h2c' }),
+    expect: malformed,
+  },
+  {
+    section: '9113 8.2.2',
+    says: 'a "te" header with a value other than "trailers"',
+    send: with_({ te: 'gzip' }),
+    expect: malformed,
+  },
   {
     section: '9113 8.3',
-    says: 'a pseudo-header behind a regular field',
+    says: 'a pseudo-header after a regular field',
     send: headers(1, [['x', 'y'], ...requestHeaders()], whole),
     expect: malformed,
   },
@@ -91,7 +121,7 @@ export const malformedRows: readonly ServerRow[] = [
   },
   {
     section: '9113 8.3',
-    says: 'a pseudo-header of responses',
+    says: 'a response pseudo-header in a request',
     send: headers(1, [[':status', '200'], ...requestHeaders()], whole),
     expect: malformed,
   },
@@ -122,7 +152,7 @@ export const malformedRows: readonly ServerRow[] = [
   },
   {
     section: '9113 8.2.3',
-    says: 'cookie crumbs are no error',
+    says: 'multiple cookie headers are accepted',
     send: concat(headers(1, [...requestHeaders(), ['cookie', 'a=b'], ['cookie', 'c=d']]), data(1, message('abc'), 1)),
     expect: served(1),
   },
@@ -148,13 +178,13 @@ export const grpcRows: readonly ServerRow[] = [
   },
   {
     section: 'gRPC Requests',
-    says: 'another content-type is 415 where nobody serves HTTP',
+    says: 'a non-gRPC content-type gets HTTP 415 when there is no HTTP handler',
     send: with_({ 'content-type': 'application/json' }),
     expect: early(415, 13),
   },
   {
     section: 'gRPC Requests',
-    says: 'a content-type that merely starts alike',
+    says: 'content-type application/grpc-web, which only starts like application/grpc',
     send: with_({ 'content-type': 'application/grpc-web' }),
     expect: early(415, 13),
   },
@@ -165,11 +195,21 @@ export const grpcRows: readonly ServerRow[] = [
     send: unary(1, 'abc', '/Echo'),
     expect: early(200, 12),
   },
-  { section: 'gRPC Requests', says: 'a call by GET', send: with_({ ':method': 'GET' }), expect: early(405, 13) },
-  { section: 'gRPC Requests', says: 'te is missing', send: with_({ te: null }), expect: served(1) },
   {
     section: 'gRPC Requests',
-    says: 'metadata reaches the handler, what belongs to the transport does not',
+    says: 'a gRPC call with the GET method',
+    send: with_({ ':method': 'GET' }),
+    expect: early(405, 13),
+  },
+  {
+    section: 'gRPC Requests',
+    says: 'a request without a "te" header is accepted',
+    send: with_({ te: null }),
+    expect: served(1),
+  },
+  {
+    section: 'gRPC Requests',
+    says: 'the handler receives custom metadata, but no transport headers',
     send: unary(1, '', '/t.T/Metadata', { 'x-a': 'b', 'x-bin': 'AAE' }),
     expect: ['HEADERS 1 200', `DATA 1 '[["x-a","b"],["x-bin","AAE"]]'`, 'TRAILERS 1 grpc 0 END'],
   },
@@ -193,7 +233,7 @@ export const grpcRows: readonly ServerRow[] = [
   },
   {
     section: 'gRPC Timeout',
-    says: 'a call whose time is up is told so',
+    says: 'a call whose grpc-timeout expires',
     send: (rig) => {
       rig.send(unary(1, 'abc', '/t.T/Hold', { 'grpc-timeout': '300m' }));
       rig.wait(200);
@@ -204,7 +244,7 @@ export const grpcRows: readonly ServerRow[] = [
   },
   {
     section: 'gRPC Length-Prefixed-Message',
-    says: 'a message in pieces of one octet',
+    says: 'a message split into one-octet DATA frames',
     send: concat(
       open(1),
       ...[...message('abc')].map((octet) => data(1, Uint8Array.of(octet))),
@@ -220,14 +260,14 @@ export const grpcRows: readonly ServerRow[] = [
   },
   {
     section: 'gRPC Length-Prefixed-Message',
-    says: 'a prefix beyond the limit is refused before its message comes',
+    says: 'a length prefix above the size limit is rejected before the message arrives',
     rig: { limits: { messageBytesMax: 10 } },
     send: concat(open(1), data(1, message(new Uint8Array(11)).slice(0, 5))),
     expect: early(200, 8),
   },
   {
     section: 'gRPC Length-Prefixed-Message',
-    says: 'a message of exactly the limit',
+    says: 'a message exactly at the size limit',
     rig: { limits: { messageBytesMax: 10 } },
     send: unary(1, '0123456789'),
     expect: served(1, '0123456789'),
@@ -246,7 +286,7 @@ export const grpcRows: readonly ServerRow[] = [
   },
   {
     section: 'gRPC Length-Prefixed-Message',
-    says: 'the stream ends inside a prefix',
+    says: 'the stream ends inside a length prefix',
     send: concat(open(1), data(1, message('abc').slice(0, 3), Flag.END_STREAM)),
     expect: trailersOnly(13),
   },
@@ -276,13 +316,13 @@ export const grpcRows: readonly ServerRow[] = [
   },
   {
     section: 'gRPC Compression',
-    says: 'an encoding that no message uses',
+    says: 'grpc-encoding gzip with only uncompressed messages is accepted',
     send: with_({ 'grpc-encoding': 'gzip' }),
     expect: served(1),
   },
   {
     section: 'gRPC Compression',
-    says: 'identity is an encoding too',
+    says: 'grpc-encoding identity is accepted',
     send: with_({ 'grpc-encoding': 'identity' }),
     expect: served(1),
   },
@@ -297,7 +337,7 @@ export const grpcRows: readonly ServerRow[] = [
   },
   {
     section: 'gRPC Responses',
-    says: 'a call cancelled by its client is answered no more',
+    says: 'a call that its client cancelled gets no response',
     send: (rig) => {
       rig.send(unary(1, '', '/t.T/Hold'), resetStream(1, ErrorCode.CANCEL));
       rig.lines.push(`cancelled ${rig.held[0]?.cancelled}`);
