@@ -80,6 +80,8 @@ class Replay {
   readonly #simulation = new Simulation(cluster);
   readonly #user: string;
   readonly #transcript: string[] = [];
+  /** The real name of each directory of old data, by its name in the model. The real names contain the time. */
+  readonly #directories = new Map<string, string>();
   #confirmations = '';
 
   constructor(user: string) {
@@ -152,13 +154,12 @@ class Replay {
   }
 
   async #run(command: Command) {
-    const { words, end, steps } = await this.#simulation.run(command);
+    const { end, steps, ...outcome } = await this.#simulation.run(command);
+    const words = outcome.words.replace(/before-\d+/, (name) => this.#directories.get(name) ?? name);
     if (command.do !== 'again') this.#confirmations = '';
-    // The final check of a replacement also covers the named hosts that are not members.
-    const { model } = this.#simulation;
-    const isDown = (host: string) => !model.leaderOf(model.get(host));
+    const hosts = words.split(' ').at(-1)!.split(',');
     const failsCheck =
-      end === 'finished' && words.startsWith('replace') && words.split(' ').at(-1)!.split(',').some(isDown);
+      end === 'finished' && words.startsWith('replace') && hosts.some((host) => this.#failsFinalCheck(host));
     for (;;) {
       const bench = startBench(`fix ${words} --yes${this.#user}${this.#confirmations}`);
       const last = end === 'interrupted' ? steps[command.end!.after - 1]! : null;
@@ -169,11 +170,29 @@ class Replay {
           : text.done[last.do]({ member: '', ...last }));
       const { code, stdout, stderr } = await (line ? bench.ctrlCAt(new RegExp(`\\d\\. ${line}`)) : bench.ended);
       this.#transcript.push(`$ bench fix ${words}${this.#confirmations}\n${stdout}${stderr}`);
-      const flag = / --confirm \S+/.exec(stderr)?.[0];
+      this.#learnDirectory(stdout);
+      const flag = / --confirm [\w-]+/.exec(stderr)?.[0];
       if (!command.confirms || !flag || this.#confirmations.includes(flag))
         return expect(code, this.#story()).toBe(failsCheck ? 1 : exitCodes[end]);
       this.#confirmations += flag;
     }
+  }
+
+  /** The final check of a replacement covers all named hosts, except a stopped former member that still has its data. */
+  #failsFinalCheck(name: string) {
+    const { model } = this.#simulation;
+    const host = model.get(name);
+    const isMember = model.ourLeaders.some(({ disk }) => disk!.members.some((member) => member.name === name));
+    const awaitsReplacement = !isMember && !host.isRunning && host.disk !== null;
+    return !model.leaderOf(host) && !awaitsReplacement;
+  }
+
+  /** Pairs the directory that the printed plan names with the one that the model has just created. */
+  #learnDirectory(plan: string) {
+    const real = /data to\s+\S*(before-\d+)/.exec(plan)?.[1];
+    const names = this.#simulation.model.ours.flatMap(({ moved }) => moved.map(({ id }) => `before-${id}`));
+    const created = names.find((name) => !this.#directories.has(name));
+    if (real && created) this.#directories.set(created, real);
   }
 
   async #compare() {
