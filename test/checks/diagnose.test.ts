@@ -119,10 +119,10 @@ it.each([
   },
 ])(
   'the cause of elections, which CPU or disk could explain, is $what',
-  ({ what: _, normals, isCumulative = false, ...expected }) => {
+  ({ normals, isCumulative = false, confidence, suspects }) => {
     const all = [seen('elections', undefined, { isCumulative }), ...normals.map((signal) => normal(signal, 'a'))];
     const [diagnosis] = diagnose<Abnormal>(all, graph);
-    expect(diagnosis).toMatchObject(expected);
+    expect(diagnosis).toMatchObject({ confidence, suspects });
     expect(diagnosis!.ruledOut.length + diagnosis!.suspects.length).toBe(2);
   },
 );

@@ -92,7 +92,7 @@ describe('the check predicts that etcd does not start', () => {
       at: '--snapshot-cuont',
       message: /provided but not defined/,
     },
-  ])('with $what', ({ what: _, at, message, ...given }) => {
+  ])('with $what', ({ at, message, ...given }) => {
     const faults = faultsOf(given);
     expect(faults).toMatchObject([{ at: { text: at, file: 'etcd', line: 1 }, releases: all }]);
     expect(faults[0]!.message).toMatch(message);
