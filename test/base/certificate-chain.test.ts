@@ -40,7 +40,7 @@ describe('a certificate issued by a root CA', () => {
     { what: 'for clients only, used by a server', leaf: { usage: 'client' }, use: 'server', says: /not for servers/ },
     { what: 'that has expired', leaf: { validFromDays: -9, validToDays: -2 }, says: /expired or is not yet valid/ },
     { what: 'that is not valid yet', leaf: { validFromDays: 2 }, says: /expired or is not yet valid/ },
-  ])('$what is verified with a result that matches $says', async ({ leaf, use, says }) => {
+  ])('$what gets the verification result $says', async ({ leaf, use, says }) => {
     expect(fault([await root.issue(leaf)], root.certPem, use)).toMatch(says);
   });
 });
@@ -63,7 +63,7 @@ describe('a certificate issued by an intermediate CA', () => {
       below: { extension: ['1.2.3.4', '0500'] },
       says: /unhandled critical extension/,
     },
-  ])('$what is verified with a result that matches $says', async ({ below, says }) => {
+  ])('gets the verification result $says if the CA is one $what', async ({ below, says }) => {
     const inter = await root.intermediate(below);
     expect(fault([await inter.issue(), inter])).toMatch(says);
   });

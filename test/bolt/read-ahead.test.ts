@@ -20,9 +20,9 @@ function fileWith(content: Buffer): number {
   return file;
 }
 
-it.each([readAhead, readInOrder])(
-  "a buffered file reader (%$ of 2) returns the file's bytes for reads in any order, including reads past the end",
-  (readerOf) => {
+it.each(Object.entries({ readAhead, readInOrder }))(
+  "%s returns the file's bytes for reads in any order, including reads past the end",
+  (_, readerOf) => {
     const content = randomBytes(300_000);
     const file = fileWith(content);
     fc.assert(

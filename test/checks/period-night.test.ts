@@ -219,12 +219,15 @@ it.each<[string, Change, string]>([
 it.each([
   ['is reported as down if its peers also fail to send to it', 5, 'FAIL: member-down cp2 unknown'],
   ['makes the check inconclusive if its peers report no send failures', 0, 'INCONCLUSIVE'],
-])("with only the metrics of OpenShift's minimal profile, a member whose scrapes fail %s", (_, count, summary) => {
-  const evidence = short((member, minute) => member === 1 && minute > 0 && { up: 0 });
-  const peerSendFailures = evidence.members[1]!.series.up!.map((up) => (up === 0 ? count : 0));
-  const members = evidence.members.map((member) => ({
-    ...member,
-    peers: member.id === '1' ? {} : { 1: { peerSendFailures } },
-  }));
-  expect(summaryOf(judge({ ...evidence, members }))).toBe(summary);
-});
+])(
+  "with send failures as the only peer metric, as in OpenShift's minimal profile, a member whose scrapes fail %s",
+  (_, count, summary) => {
+    const evidence = short((member, minute) => member === 1 && minute > 0 && { up: 0 });
+    const peerSendFailures = evidence.members[1]!.series.up!.map((up) => (up === 0 ? count : 0));
+    const members = evidence.members.map((member) => ({
+      ...member,
+      peers: member.id === '1' ? {} : { 1: { peerSendFailures } },
+    }));
+    expect(summaryOf(judge({ ...evidence, members }))).toBe(summary);
+  },
+);

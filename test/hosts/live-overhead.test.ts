@@ -13,7 +13,7 @@ it.each([
   ['m --duration 4s', 'p99'],
   ['put-max --duration 4s --set clients=50 --set connections=10 --set values.size=64 --max-bytes 100MB', 'throughput'],
 ] as const)(
-  'the overload guard never stops the sustainable load "bench run %s" on a live cluster, in ten runs with the guard and ten without',
+  'the overload guard stops none of ten runs of a load that the cluster sustains, and its overhead is printed (bench run %s)',
   async (load, figure) => {
     startCluster();
     const values = { on: [] as number[], off: [] as number[] };

@@ -115,7 +115,7 @@ describe('a unary call through the JSON gateway', () => {
     ['/v3/toString', '{}', 404, 5, 'Not Found'],
     ['/v3/kv/put', `{"key":"${'a'.repeat(8_000)}"}`, 429, 8, 'grpc: received message larger than max (6003 vs. 5000)'],
   ])(
-    'to %s with an invalid path or body returns HTTP status $2, gRPC code $3 and the error $4',
+    'that is invalid (sent to %s) returns HTTP status $2, gRPC code $3 and the error $4',
     async (path, body, status, code, message) => {
       expect(await new World().ask(path, body)).toEqual([status, errorBody(code, message)]);
     },
