@@ -6,7 +6,7 @@ import { sum } from '../base/sum.ts';
 import type { ClusterNews } from '../bench/experiment/round-cluster.ts';
 import { plannedBytes } from '../bench/plan/planned-bytes.ts';
 import type { Log } from '../bench/targets/target.ts';
-import type { Workload } from '../bench/workload/workload.ts';
+import { peakRate, type Workload } from '../bench/workload/workload.ts';
 import { runFixLine } from '../checks/fix-line.ts';
 import { loadClasses } from '../collect/machine-evidence.ts';
 import type { Run } from '../library/run/load.ts';
@@ -50,9 +50,9 @@ function isSearch({ experiment, parameter }: Run): boolean {
 }
 
 function isHeavy(run: Run): boolean {
-  const isFast = ({ arrival }: Workload['phases'][number]): boolean =>
-    arrival.model === 'closed' || Math.max(arrival.fromPerSec, arrival.toPerSec) > loadClasses.s.putsPerSec;
-  return isSearch(run) || workloadsOf(run).some(({ phases }) => phases.some(isFast)) || growthOf(run) > lightBytesMax;
+  const isFast = (workload: Workload): boolean =>
+    workload.phases.some(({ arrival }) => arrival.model === 'closed') || peakRate(workload) > loadClasses.s.putsPerSec;
+  return isSearch(run) || workloadsOf(run).some(isFast) || growthOf(run) > lightBytesMax;
 }
 
 /** The most that the run can add to the database; Infinity if only the quota limits it. */

@@ -12,7 +12,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { mixSeed } from '../../base/random.ts';
-import type { Arrival, Phase } from '../workload/workload.ts';
+import { type Arrival, meanRate, type Phase } from '../workload/workload.ts';
 
 export type OpenArrival = Extract<Arrival, { model: 'open' }>;
 
@@ -41,7 +41,7 @@ export interface ScheduleBounds {
 /** The expected number of requests in a phase, from its rate and count; null for a closed loop without a count. */
 export function expectedRequests({ arrival, durationMs, count }: Phase): number | null {
   if (arrival.model === 'closed' || durationMs === null) return count;
-  const scheduled = (((arrival.fromPerSec + arrival.toPerSec) / 2) * durationMs) / 1e3;
+  const scheduled = (meanRate(arrival) * durationMs) / 1e3;
   return Math.min(count ?? Infinity, scheduled);
 }
 

@@ -1,7 +1,7 @@
 /** Shortens a workload for a brief run, such as a trial of a search or a step of a suite. */
 import { sum } from '../../base/sum.ts';
 import type { EntryOf, MixEntry } from './mix-schema.ts';
-import { type Phase, prefixesOf, type Workload } from './workload.ts';
+import { meanRate, type Phase, prefixesOf, type Workload } from './workload.ts';
 
 const warmUpMsMax = 5_000;
 
@@ -43,7 +43,7 @@ export function measuredMs({ phases }: Workload): number {
 /** Whether the phase is long enough for this operation to occur. */
 export function isDue(entry: MixEntry, { arrival, mix, durationMs }: Phase): boolean {
   if (arrival.model === 'closed') return true;
-  const perSec = (arrival.toPerSec * entry.weight) / sum(mix, ({ weight }) => weight);
+  const perSec = (meanRate(arrival) * entry.weight) / sum(mix, ({ weight }) => weight);
   return perSec * (durationMs ?? 0) >= 1e3;
 }
 

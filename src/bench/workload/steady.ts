@@ -4,7 +4,7 @@
  */
 import { Failure } from '../../base/failure.ts';
 import { formatPerSecond } from '../../base/figures.ts';
-import type { Arrival, Experiment } from './workload.ts';
+import { type Arrival, type Experiment, meanRate } from './workload.ts';
 
 /** The longest duration that `--within` accepts. */
 export const turnsMsMax = 2 * 3_600_000;
@@ -49,7 +49,7 @@ export function steadyLoad(experiment: Experiment, durationMs: number): Experime
 function evenArrival(arrival: Arrival): Arrival {
   if (arrival.model === 'closed' || (arrival.shape === undefined && arrival.fromPerSec === arrival.toPerSec))
     return arrival;
-  const perSec = (arrival.fromPerSec + arrival.toPerSec) / 2;
+  const perSec = meanRate(arrival);
   return { model: 'open', spacing: arrival.spacing, fromPerSec: perSec, toPerSec: perSec };
 }
 

@@ -178,7 +178,15 @@ export interface Disk {
   readonly scheduler?: string | undefined;
 }
 
-/** The planned requests per second of the fastest phase. A ramp counts with its highest rate, and a closed loop as 0. */
+/** The average requests per second of a phase. A `shape` does not change the average. A closed loop counts as 0. */
+export function meanRate(arrival: Arrival): number {
+  return arrival.model === 'open' ? (arrival.fromPerSec + arrival.toPerSec) / 2 : 0;
+}
+
+/**
+ * The planned requests per second of the fastest phase. A ramp counts with its highest rate, a `shape` with its
+ * average, and a closed loop as 0.
+ */
 export function peakRate({ phases }: Pick<Workload, 'phases'>): number {
   const rates = phases.flatMap(({ arrival }) =>
     arrival.model === 'open' ? [arrival.fromPerSec, arrival.toPerSec] : 0,

@@ -20,7 +20,7 @@ import { hostCriteria, hostFindings, storageCriteria } from './host-criteria.ts'
 import { purchaseOf } from './purchase.ts';
 import { type JudgedStep, judgeStep, stepCriterion } from './step-criteria.ts';
 import type { SuiteVerdict } from './suite-answer.ts';
-import { describeLoad, type TestedLoad, testedLoads } from './tested-loads.ts';
+import { describeLoad, type StepLoad, type TestedLoad, testedLoads } from './tested-loads.ts';
 import { timeoutsCriterion } from './timeouts-criterion.ts';
 
 const exitCodes = {
@@ -79,7 +79,7 @@ export function judgeSuite(suite: SuiteResult, directory?: string): SuiteVerdict
     notes: untested(suite, ceiling),
     ...(settings.length > 0 && { serverNotes: settings }),
     resumptions: describeResumptions(suite),
-    scope: loads.length === 1 ? describeLoad(steps) : [],
+    scope: loads.length === 1 ? describeLoad(steps.map(stepLoad)) : [],
     specification: sized ? specificationOf(sized, steps, criteria) : null,
     purchase: sized ? purchaseOf(suite, sized, sized.verdict.requirements!) : null,
     ...advice,
@@ -119,7 +119,11 @@ function describeResumptions({ resumptions = [] }: SuiteResult): readonly string
 function loadsWith(verdict: SuiteVerdict['verdict'], steps: readonly JudgedStep[]): readonly TestedLoad[] {
   const fixed = steps.filter((step) => step.verdict.recommendation === null);
   const judged = fixed.filter((step) => ['PASS', verdict].includes(step.verdict.verdict));
-  return testedLoads(judged.map(({ name, result }) => ({ ...result, name })));
+  return testedLoads(judged.map(stepLoad));
+}
+
+function stepLoad({ name, result }: JudgedStep): StepLoad {
+  return { ...result, name };
 }
 
 function criteriaOf(suite: SuiteResult, steps: readonly JudgedStep[]): readonly Criterion[] {

@@ -8,7 +8,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import { measuredMs } from '../../bench/workload/shortened.ts';
-import { measuredRate } from '../../bench/workload/workload.ts';
+import { meanRate } from '../../bench/workload/workload.ts';
 import { text } from '../../troubles/text/suite.gen.ts';
 import { bytesOf, keysOf } from '../compare/parameter.ts';
 import { loadChanges, workloadName } from '../decision/workload-name.ts';
@@ -61,16 +61,16 @@ function loadOf({ workload, workloadFile, overrides }: StepLoad): TestedLoad {
 }
 
 /** What the load asked of the cluster, for a reader who does not know the workload. Empty if no step sent it. */
-export function describeLoad(
-  steps: readonly { readonly name: string; readonly result: RunResult }[],
-): readonly string[] {
-  const workload = steps.find(({ name, result }) => testedLoads([{ ...result, name }]).length > 0)?.result.workload;
+export function describeLoad(steps: readonly StepLoad[]): readonly string[] {
+  const workload = steps.find((step) => testedLoads([step]).length > 0)?.workload;
   if (workload === undefined) return [];
   const { description, parameters = {}, clients, watchers, phases } = workload;
-  const mix = phases.flatMap((phase) => (phase.warmUp ? [] : phase.mix));
+  const measured = phases.filter(({ warmUp }) => !warmUp);
+  const mix = measured.flatMap((phase) => phase.mix);
   const readShare = sum(mix, ({ op, weight }) => (op === 'range' ? weight : 0)) / sum(mix, ({ weight }) => weight);
   const figures = {
-    requests: Math.round(measuredRate(workload)),
+    // The thresholds apply to a phase as a whole, so a ramp that passes does not prove its highest rate.
+    requests: Math.round(Math.max(...measured.map(({ arrival }) => meanRate(arrival)))),
     readShare: Math.round(100 * readShare) / 100 || null,
     clients,
     watches: watchers ? watchers.count * (watchers.prefixes?.length ?? 1) : null,
