@@ -17,6 +17,8 @@ import { createConfigMap, keysOn, withEtcdStopped } from './operator.ts';
 
 const timeoutMs = 600_000;
 const manifests = '/etc/kubernetes/manifests';
+/** Until a check has found the corruption, it only quotes this command in a sentence, as a precaution. */
+const restore = /(?<!")bench fix restore --ssh \S+/;
 
 function suggested(pattern: RegExp): Promise<string> {
   return eventually(async () => {
@@ -50,7 +52,7 @@ function corrupt(node: NodeName, blocks = 'count=20000'): Promise<string> {
 
 it.for([
   { name: 'replaces the first member', broken: ['cp1'], command: /bench fix replace cp1 --ssh [\w,]+/ },
-  { name: 'recovers a lost quorum', broken: ['cp2', 'cp3'], command: /bench fix restore --ssh \S+/ },
+  { name: 'recovers a lost quorum', broken: ['cp2', 'cp3'], command: restore },
 ] as const)('bench fix --ssh $name', { timeout: timeoutMs }, async ({ broken, command }) => {
   const key = await createConfigMap('cp2', 'saved');
   await Promise.all(broken.map((node) => corrupt(node)));
@@ -85,7 +87,7 @@ it(
       'cp /bin/sleep /tmp/kube-scheduler; /tmp/kube-scheduler 600 &>/dev/null & echo $!',
     );
 
-    await repair(await suggested(/bench fix restore --ssh \S+/));
+    await repair(await suggested(restore));
     await waitUntilHealthy();
     for (const node of nodes) expect(await keysOn(node)).toEqual(expect.arrayContaining([...keys]));
     await mustRun('cp1', `kill ${bystander}; ! ps -p ${scheduler}`);
