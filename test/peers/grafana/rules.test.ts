@@ -521,6 +521,8 @@ function promtoolTests(fires: readonly Case[], silent: readonly Case[], interval
   return {
     rule_files: [rules],
     evaluation_interval: interval,
+    // promtool's order is otherwise random, and at a long interval the previous recording is too old for an alert to see.
+    group_eval_order: ['etcd-recordings', 'etcd-alerts'],
     tests: [
       ...fires.map((each) => group(each, [each.alert, ...(each.also ?? [])])),
       ...silent.map((each) => group(each, [])),
