@@ -96,9 +96,10 @@ describe("bench top on kubeadm's etcd", () => {
       expect(degraded.findings.flatMap((finding) => finding.members)).toContain('cp3');
       expect(rowOf(degraded, 'cp3')).toMatchObject({ isStale: true, role: 'down' });
     });
+    // The kubelet can take two minutes to start a static pod again.
+    await waitUntilHealthy();
     await top.next(isComplete);
     expectOthersUnaffected(top.frames(), 'cp3');
-    await waitUntilHealthy();
   });
 
   it('says in one line why it cannot show the traffic, and leaves no kubectl', async () => {
