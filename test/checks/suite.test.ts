@@ -6,12 +6,15 @@ import { afterAll, expect, it } from 'vitest';
 import { summarizeTrips } from '../../src/bench/remote/link-probe.ts';
 import type { Probe } from '../../src/bench/result/result.ts';
 import type { SuiteResult } from '../../src/bench/result/suite.ts';
+import { readWorkload } from '../../src/bench/workload/workload-file.ts';
 import { compareSuites } from '../../src/checks/suite/compare-suites.ts';
 import { judgeSuite } from '../../src/checks/suite/suite-verdict.ts';
+import { describeLoad } from '../../src/checks/suite/tested-loads.ts';
 import { checkSameHosts, settledSteps } from '../../src/library/run/resume.ts';
 import { suiteJunit } from '../../src/report/junit.ts';
 import { renderSuitePage } from '../../src/report/suite-html.ts';
 import { renderSuite } from '../../src/report/suite-text.ts';
+import { text } from '../../src/troubles/text/suite.gen.ts';
 import { openSavedSuite, purchaseFor, requirements } from '../tools/saved-suites.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'qb-suite-'));
@@ -117,6 +120,13 @@ it.each([100, 900, 5_000, 20_000])(
     expect(networkMegabits * 125e3).toBeGreaterThanOrEqual(requirements.recommended.networkBytesPerSec);
   },
 );
+
+it('a suite reports no request rate for a closed loop', async () => {
+  const s = await readWorkload('s');
+  const workload = { ...s, phases: s.phases.map((phase) => ({ ...phase, arrival: { model: 'closed' } as const })) };
+  const step = { name: 'load', workload, workloadFile: 'closed.yaml', overrides: [] };
+  expect(describeLoad([step]).at(-1)).toContain(text.load.closedLoop);
+});
 
 it('sizes that the run could not determine are marked as minimums', () => {
   expect(purchaseFor(pass).unsized).toEqual([]);

@@ -3,7 +3,9 @@ thisHost: this host
 load:
   nodes: '{nodes} Kubernetes {nodes|node|nodes}'
   workload: workload {name}
-  figures: 'bench sent {requests} requests per second[ ({readShare} reads)] from {clients} {clients|client|clients}[, with {watches} {watches|watch|watches}][, on {keys} stored keys ({storedBytes})][. The load assumes {assumed}]'
+  fixedRate: '{requests} requests per second'
+  closedLoop: requests as fast as etcd answered them
+  figures: 'bench sent {requests}[ ({readShare} reads)] from {clients} {clients|client|clients}[, with {watches} {watches|watch|watches}][, on {keys} stored keys ({storedBytes})][. The load assumes {assumed}]'
   described: 'workload {name}: {description}'
   timed: '{name}[ (tested for {changedMs})]'
 headline:

@@ -68,9 +68,12 @@ export function describeLoad(steps: readonly StepLoad[]): readonly string[] {
   const measured = phases.filter(({ warmUp }) => !warmUp);
   const mix = measured.flatMap((phase) => phase.mix);
   const readShare = sum(mix, ({ op, weight }) => (op === 'range' ? weight : 0)) / sum(mix, ({ weight }) => weight);
+  // The thresholds apply to a phase as a whole, so a ramp that passes does not prove its highest rate.
+  const rate = Math.max(...measured.map(({ arrival }) => meanRate(arrival)));
   const figures = {
-    // The thresholds apply to a phase as a whole, so a ramp that passes does not prove its highest rate.
-    requests: Math.round(Math.max(...measured.map(({ arrival }) => meanRate(arrival)))),
+    requests: measured.some(({ arrival }) => arrival.model === 'open')
+      ? text.load.fixedRate({ requests: Math.round(rate) })
+      : text.load.closedLoop,
     readShare: Math.round(100 * readShare) / 100 || null,
     clients,
     watches: watchers ? watchers.count * (watchers.prefixes?.length ?? 1) : null,
