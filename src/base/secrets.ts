@@ -23,13 +23,20 @@ const places = [
   /(:\\?\/\\?\/)(?:[^\s/:"[]*:(?!\d+[/,])(?:(?!:\\?\/\\?\/|",)\S)*|(?<!ssh:..)[^\s/"]+)(?=@)/g,
   /([?&](?:key|sig|signature|auth)=|discovery\.etcd\.io\/(?!new\b))[^\s&"'\\]+/gi,
   /(\b(?:stringData|data)(?:\\{0,7}": ?\{|:map\[))[^}\]]+/g, // the data of a Kubernetes Secret
+  // A variable of a pod that lists its value first. Its name is on the next line, which a quotation may omit.
+  /(- value: +)(?:\\{0,7}["'].*|[^\s"]+)/g,
 ];
 
 const quote = String.raw`\\{0,7}["'“”‘’]`;
+/** White space, also if it is escaped, or if it was not valid in the file's encoding. */
+const space = String.raw`(?:[\s\ufffd]|\\{1,4}[nr])`;
+const blockScalar = `[|>][+-]?${space}{1,40}`;
 const separators = [
-  String.raw`,?(?:\s|\\{0,4}[nr]){0,40}(?:${quote})?value(?:${quote})?:\s{0,40}`, // a variable of a pod, also with escaped newlines
+  // A variable of a pod. In an environment file, systemd removes the backslash from an escaped newline.
+  String.raw`,?(?:${space}|[nr]){0,40}(?:${quote})?value(?:${quote})?:\s{0,40}(?:${blockScalar})?`,
+  String.raw`:${space}{0,8}(?:\n|\\{1,4}n) {1,40}(?![\s#]|- |[\w.-]{1,80}:(?:\s|$))`, // a YAML value on the next line
   String.raw`(?<=--[\w-]{1,60}(?:${quote})?)(?:,\s{0,40}|\s{1,40}[-\\]\s{1,40})`, // a list of arguments
-  String.raw`[^\S\n]{0,40}(?:=>|:[=-](?! )|[=:])(?: [|>][+-]?\s{1,40})?[^\S\n]{0,40}`,
+  String.raw`[^\S\n]{0,40}(?:=>|:[=-](?! )|[=:])(?: ${blockScalar})?[^\S\n]{0,40}`,
   String.raw`(?<=user) add(?: -\S{1,40}){0,3} |[^\S\n]{1,40}|(?<=\s-u)`,
 ];
 /**
@@ -83,12 +90,33 @@ const assignment = /(?<=(?:^|\n)(?:export )?[A-Z\d_]{1,80}[ =]{1,3})/y;
 const assignmentEnd = / [-\\#]| \w+=|: |\n|$/g;
 const quoteEnd = /(\\*)["'“”‘’](?=[\s,;:.)\]}>]|\\{0,7}["n]|$)|\\+|\n/g;
 
+/**
+ * YAML values that may not directly follow their names, for example because of a comment. The capture groups are the
+ * name and the value, which ends the match.
+ */
+const detachedValues = [
+  /\bname: +["']?([\w.-]{1,80})(?![\w.-])(?:(?!\bname:)[^]){0,4000}?(\bvalue:(?: *[|>].*\r?\n)?.*)/g, // a variable of a pod
+  /- ["']?(--[\w-]{1,60})["']?(?:[ \t].{0,500})?(?:\r?\n *(?:#.*)?){1,40}(?!- ["']?--)(- .*)/g, // a list of arguments
+];
+
 /** Only the end of a value is searched again, which keeps the time linear. */
 const overlapChars = 40;
 
 /** Replaces the secrets in a text with `hidden`, in linear time. A second call changes nothing. */
 export function redact(given: string): string {
-  const text = places.reduce((rest, place) => rest.replace(place, `$1${hidden}`), given.replace(shapes, hidden));
+  let text = given.replace(shapes, hidden);
+  for (const place of places) text = text.replace(place, `$1${hidden}`);
+  for (const detached of detachedValues) text = text.replace(detached, redactDetached);
+  return redactNamed(text);
+}
+
+/** Applies the usual rules to a match of `detachedValues`, as if the value directly followed the name. */
+function redactDetached(match: string, name: string, value: string): string {
+  return match.slice(0, -value.length) + redactNamed(`${name} ${value}`).slice(name.length + 1);
+}
+
+/** Redacts the secrets that directly follow their names. */
+function redactNamed(text: string): string {
   let [shown, copied] = ['', 0];
   label.lastIndex = 0;
   for (let found = label.exec(text); found !== null; found = label.exec(text)) {

@@ -23,6 +23,9 @@ it.each([
   'docker run --user 1000:1000 docker://quay.io/etcd@sha256:0a',
   '--initial-cluster vault-secret=https://vault-secret:2380,b=https://b:2380 dial tcp vault-secret:2380',
   'ssh://admin@cp1:22',
+  'secret:\n  defaultMode: 420',
+  'Password:\nhttp://10.0.0.1:2379 is healthy',
+  '- name: ETCD_NAME # unique\n  value: a\n- --data-dir # on its own disk\n- /var/lib/etcd',
   'PASS: Throughput is 150 writes/s',
 ])('secret redaction leaves text without a secret unchanged: %s', (text) => {
   expect(redact(text)).toBe(text);
@@ -70,6 +73,17 @@ it.each([
     '-----BEGIN ',
   ],
   ...['eyJ', 'eyJ-', '--user ', 'user add -a ', '"data":{', 'A_KEY=/', 'token=xxxxx', '-----END '],
+  ...[
+    'value:',
+    '\nvalue:',
+    'name: token \nvalue:',
+    '- ',
+    '\n- ',
+    '- --token \n',
+    '\n#- ',
+    '- --token\n#',
+    '- --token ',
+  ],
 ])('secret redaction finishes within 5 s on 200 kB lines that repeat %j', (piece) => {
   const startedMs = performance.now();
   for (const start of ['', 'token=', 'token="', '-----BEGIN ']) redact(start + piece.repeat(200_000 / piece.length));

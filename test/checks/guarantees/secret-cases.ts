@@ -42,6 +42,7 @@ export const positions = [
   ...['https://discovery.etcd.io/%u', '{"name":"ETCD_ROOT_PASSWORD","value":"%p"}', '{Name:DB_PASSWORD,Value:%u,}'],
   ...['- name: ETCD_ROOT_PASSWORD\n  value: %w', '{"kind":"Secret","data":{"a":"%u","b":"%u"}}'],
   String.raw`name: ETCD_ROOT_PASSWORD\n  value: %w`,
+  ...['- value: %w\n  name: ETCD_ROOT_PASSWORD', '- name: ETCD_ROOT_PASSWORD\n  value: |\n    %w', 'password:\n  %w'],
   ...['client-key-data: %u', 'tls.key: LS0tLS1CRUdJTiBSU0EgqzjA+qzj/A==', 'eyJhbGciOiJqzj.eyJ1c2Vyqzj.qzjSig'],
   ...['-----BEGIN EC PRIVATE KEY-----\nMHcCAQEqzj+A\nqzj/Aw==\n-----END EC PRIVATE KEY-----'],
   ...[

@@ -57,6 +57,19 @@ it.each(Object.entries(inputs))(
   },
 );
 
+it.each([
+  '- name: ETCD_ROOT_PASSWORD # rotated in May\n  value: qzjsecret',
+  '- name: ETCD_ROOT_PASSWORD # was password=qzj1\n  value: qzjsecret',
+  '- name: "ETCD_ROOT_PASSWORD"\n  # rotated in May\n\n  value: "qzj qzj"',
+  '- name: ETCD_ROOT_PASSWORD\n  value: qzjsecret',
+  '- --debug # temporary\n- --password # rotated in May\n- qzjsecret',
+  '- --user\n# the backup job\n- root:qzjsecret',
+])('a secret on a later line than its name is redacted in every encoding: %j', async (text) => {
+  for (const encode of Object.values(encodings))
+    expect(leakIn(await check('line.env', encode(inputs['line.env']!(text)), [], evidenceOnly))).toBeNull();
+  expect(redact(redact(text))).toBe(redact(text));
+});
+
 it('keeps a secret in any line of a recorded file out of the evidence', async () => {
   const recorded = [...filesOf('golden/released/logs'), ...filesOf('outputs/etcdctl/recorded')];
   const files = [...recorded.map(([, content]) => content.toString()), ...configCases.map(({ text }) => text)];
