@@ -24,7 +24,7 @@ const places = [
   /([?&](?:key|sig|signature|auth)=|discovery\.etcd\.io\/(?!new\b))[^\s&"'\\]+/gi,
   /(\b(?:stringData|data)(?:\\{0,7}": ?\{|:map\[))[^}\]]+/g, // the data of a Kubernetes Secret
   // A variable of a pod that lists its value first. Its name is on the next line, which a quotation may omit.
-  /(- value: +)(?:\\{0,7}["'].*|[^\s"]+)/g,
+  /(- value: +)(?:[|>].*\r?\n)?.+/g,
 ];
 
 const quote = String.raw`\\{0,7}["'“”‘’]`;

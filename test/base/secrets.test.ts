@@ -35,6 +35,8 @@ it.each([
   ['Authorization: Bearer a1 token=b2: etcdserver: x', 'Authorization: Bearer xxxxx token=xxxxx: etcdserver: x'],
   [String.raw`{"password":"a \" b","user":"c"}`, '{"password":"xxxxx","user":"c"}'],
   ['export A_TOKEN=two words # comment\nB=c', 'export A_TOKEN=xxxxx # comment\nB=c'],
+  ['- value: Bearer a1\n  name: HEADER', '- value: xxxxx\n  name: HEADER'],
+  ['- value: |\n    a1\n  name: TOKEN', '- value: xxxxx\n  name: TOKEN'],
   ['ssh://me:pw@h1', 'ssh://xxxxx@h1'],
   ['password="the quick fox" failed', 'password="xxxxx" failed'],
   ['a=http://me:pw@h1:2380,b=http://me:pw@h2:2380', 'a=http://xxxxx@h1:2380,b=http://xxxxx@h2:2380'],
