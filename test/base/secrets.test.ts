@@ -76,6 +76,8 @@ it.each([
   ],
   ...['eyJ', 'eyJ-', '--user ', 'user add -a ', '"data":{', 'A_KEY=/', 'token=xxxxx', '-----END '],
   ...[
+    '- value: ',
+    'token:\n ',
     'value:',
     '\nvalue:',
     'name: token \nvalue:',
