@@ -3,6 +3,8 @@
  * message of every Failure pass through this file. Code that truncates or splits input must redact it first, because a
  * fragment may lack the name that identifies a value as a secret.
  */
+import { matchAt } from './match-at.ts';
+import { blockMarker, endOfBlock, endOfContinuation, plainScalarEnd } from './yaml-extent.ts';
 
 export const hidden = 'xxxxx'; // the placeholder that Go uses for a password in a URL
 
@@ -23,20 +25,17 @@ const places = [
   /(:\\?\/\\?\/)(?:[^\s/:"[]*:(?!\d+[/,])(?:(?!:\\?\/\\?\/|",)\S)*|(?<!ssh:..)[^\s/"]+)(?=@)/g,
   /([?&](?:key|sig|signature|auth)=|discovery\.etcd\.io\/(?!new\b))[^\s&"'\\]+/gi,
   /(\b(?:stringData|data)(?:\\{0,7}": ?\{|:map\[))[^}\]]+/g, // the data of a Kubernetes Secret
-  // A variable of a pod that lists its value first. Its name is on the next line, which a quotation may omit.
-  /(- value: +)(?:[|>].*\r?\n)?.+/g,
 ];
 
 const quote = String.raw`\\{0,7}["'“”‘’]`;
 /** White space, also if it is escaped, or if it was not valid in the file's encoding. */
 const space = String.raw`(?:[\s\ufffd]|\\{1,4}[nr])`;
-const blockScalar = `[|>][+-]?${space}{1,40}`;
 const separators = [
   // A variable of a pod. In an environment file, systemd removes the backslash from an escaped newline.
-  String.raw`,?(?:${space}|[nr]){0,40}(?:${quote})?value(?:${quote})?:\s{0,40}(?:${blockScalar})?`,
-  String.raw`:${space}{0,8}(?:\n|\\{1,4}n) {1,40}(?![\s#]|- |[\w.-]{1,80}:(?:\s|$))`, // a YAML value on the next line
+  String.raw`,?(?:${space}|[nr]){0,40}(?:${quote})?value(?:${quote})?:\s{0,40}`,
+  String.raw`:${space}{0,8}(?:\n|\\{1,4}n) {1,40}(?!\s|- |[\w.-]{1,80}:(?:\s|$))`, // a YAML value on the next line
   String.raw`(?<=--[\w-]{1,60}(?:${quote})?)(?:,\s{0,40}|\s{1,40}[-\\]\s{1,40})`, // a list of arguments
-  String.raw`[^\S\n]{0,40}(?:=>|:[=-](?! )|[=:])(?: ${blockScalar})?[^\S\n]{0,40}`,
+  String.raw`[^\S\n]{0,40}(?:=>|:[=-](?! )|[=:])[^\S\n]{0,40}`,
   String.raw`(?<=user) add(?: -\S{1,40}){0,3} |[^\S\n]{1,40}|(?<=\s-u)`,
 ];
 /**
@@ -71,10 +70,10 @@ const proseWords = `a and applies are at auth authentication bad can cannot cont
 error etcdserver exec expired failed file flag for from has if illegal in invalid is key may missing must needs no not of on open or
 parse permission read realm refers requires rpc set should signature takes the tls to token unable unexpected unknown variable was
 when will with without write x509`;
-const prose = new RegExp(String.raw`(?<=\s)(?:--|(?:${proseWords.replace(/\s/g, '|')})(?::? |$))`, 'y');
+const prose = new RegExp(String.raw`(?<=\s)(?:${proseWords.replace(/\s/g, '|')})(?::? |$)`, 'y');
 /** Empty values, options, references and placeholders. */
 const harmless = new RegExp(
-  String.raw`${hidden}|https?://|jwt,|\$\(|\$\{\w+\}|\{\{|` +
+  String.raw`${hidden}|(?<=\s)--|https?://|jwt,|\$\(|\$\{\w+\}|\{\{|` +
     String.raw`(?:|true|false|null|simple|jwt|\$[A-Z_][A-Z\d_]*|<[\w .-]{1,40}>|\*+|…|PASSWORD|TOKEN|NAME|VALUE)(?:${quote})?[,;:.)\]}]{0,3}(?:\s|$|",)`,
   'y',
 );
@@ -90,13 +89,21 @@ const assignment = /(?<=(?:^|\n)(?:export )?[A-Z\d_]{1,80}[ =]{1,3})/y;
 const assignmentEnd = / [-\\#]| \w+=|: |\n|$/g;
 const quoteEnd = /(\\*)["'“”‘’](?=[\s,;:.)\]}>]|\\{0,7}["n]|$)|\\+|\n/g;
 
-/**
- * YAML values that may not directly follow their names, for example because of a comment. The capture groups are the
- * name and the value, which ends the match.
- */
-const detachedValues = [
-  /\bname: +["']?([\w.-]{1,80})(?![\w.-])(?:(?!\bname:)[^]){0,4000}?(\bvalue:(?: *[|>].*\r?\n)?.*)/g, // a variable of a pod
-  /- ["']?(--[\w-]{1,60})["']?(?:[ \t].{0,500})?(?:\r?\n *(?:#.*)?){1,40}(?!- ["']?--)(- .*)/g, // a list of arguments
+/** A separator that YAML uses: the colon after a key, or the dash of a list. */
+const yamlSeparator = new RegExp(`[:-]${space}+$`);
+/** A message does not use these separators: a pod's `value:`, or a line break before the value. */
+const yamlOnlySeparator = /value|\n|\\n/;
+/** A YAML key starts its line. Later in a line, `name: value` is part of a message, which continues after the value. */
+const afterYamlKey = /(?<=(?:^|\n|\\n)[ \t-]{0,80}["']?[\w.-]{1,80}["']?: {1,40})/y;
+
+/** Names that do not directly precede their YAML values, for example because of a comment. */
+const detachedLabels = [
+  // A variable of a pod.
+  /\bname: +["']?(?<name>[\w.-]{1,80})(?![\w.-])(?:(?!\bname:)[^])*?\b(?<separator>value:\s{0,40})/g,
+  // A variable of a pod that lists its value first. A quotation may omit the name, so every such value is a secret.
+  /- (?<separator>value:\s{1,40})/g,
+  // A list of arguments.
+  /- ["']?(?<name>--[\w-]{1,60})["']?(?:[ \t].{0,500})?(?:\r?\n *(?:#.*)?){0,40}(?<separator>\r?\n *- +)(?!["']?--)/g,
 ];
 
 /** Only the end of a value is searched again, which keeps the time linear. */
@@ -106,27 +113,20 @@ const overlapChars = 40;
 export function redact(given: string): string {
   let text = given.replace(shapes, hidden);
   for (const place of places) text = text.replace(place, `$1${hidden}`);
-  for (const detached of detachedValues) text = text.replace(detached, redactDetached);
-  return redactNamed(text);
+  return [...detachedLabels, label].reduce(redactAfter, text);
 }
 
-/** Applies the usual rules to a match of `detachedValues`, as if the value directly followed the name. */
-function redactDetached(match: string, name: string, value: string): string {
-  return match.slice(0, -value.length) + redactNamed(`${name} ${value}`).slice(name.length + 1);
-}
-
-/** Redacts the secrets that directly follow their names. */
-function redactNamed(text: string): string {
+/** Redacts the secrets that follow the matches of `labels`. */
+function redactAfter(text: string, labels: RegExp): string {
   let [shown, copied] = ['', 0];
-  label.lastIndex = 0;
-  for (let found = label.exec(text); found !== null; found = label.exec(text)) {
+  for (let found = matchAt(labels, text, 0); found !== null; found = labels.exec(text)) {
     // What looks like a value may end in the next name, as in `token=a,password: b`.
     const isWithinValue = found.index < copied;
     const span = isWithinValue && !/[=:]/.test(found[0]) ? null : secretAfter(found, text);
     if (span === null || span.to <= copied) continue;
     if (span.from > copied) shown += text.slice(copied, span.from) + hidden;
     copied = span.to;
-    label.lastIndex = Math.max(span.from, copied - overlapChars);
+    labels.lastIndex = Math.max(span.from, copied - overlapChars);
   }
   return shown + text.slice(copied);
 }
@@ -143,25 +143,38 @@ export function fragmentRemover(source: string): (part: string) => string {
   return (part) => part.replace(word, (each) => (fragments.has(each.toLowerCase()) ? hidden : each));
 }
 
-/** The span of the secret that follows a match of `label`. Null if the name or the value shows that there is none. */
+/** The span of the secret that follows a label. Null if the name or the value shows that there is none. */
 function secretAfter(found: RegExpExecArray, text: string): { from: number; to: number } | null {
-  const { before, name, separator } = found.groups as Record<'before' | 'name' | 'separator', string>;
+  const { before = '', name = 'secret', separator = '' } = found.groups!;
   const isSecret = secretName.test(name) || name === 'Basic';
   const isKey = !isSecret && keyName.test(name.replace(/(?<=[a-z])K/g, '-k'));
   const isLogin = userName.test(name) || (name === 'user' && separator.startsWith(' add'));
   const isPath = before === '/' && !separator.includes('=');
-  const start = matchAt(isLogin ? login : opening, text, found.index + found[0].length);
-  if (!(isSecret || isKey || isLogin) || isPath || start === null) return null;
+  if (!(isSecret || isKey || isLogin) || isPath) return null;
+
+  const valueAt = found.index + found[0].length;
+  const mayBeYaml = yamlSeparator.test(separator);
+  const isOnlyYaml = mayBeYaml && yamlOnlySeparator.test(separator);
+  if (mayBeYaml && matchAt(blockMarker, text, valueAt) !== null)
+    return { from: valueAt, to: endOfBlock(text, valueAt) };
+
+  const start = matchAt(isLogin ? login : opening, text, valueAt);
+  if (start === null) return null;
   const [from, opened] = [start.index + start[0].length, start[2] ?? start[1]];
   const startsWith = (pattern: RegExp): boolean => matchAt(pattern, text, from) !== null;
-  if (startsWith(harmless) || startsWith(prose) || (isKey && startsWith(keyFile))) return null;
+  if (startsWith(harmless) || (isKey && startsWith(keyFile))) return null;
+  if (startsWith(prose) && !isOnlyYaml) return null;
   if (notLabel.test(name + separator)) return null;
   if (!isLogin && inSentence.test(name + separator) && opened === undefined && !startsWith(unlikeWord)) return null;
   if (separator === ':' && !/pass/i.test(name) && opened === undefined && startsWith(port)) return null; // host:port, not a secret
+
   // A quote may also open before the name, as in `Environment="PASSWORD=two words"`.
   const closing = opened ?? (separator === '=' && /^(?:--|[A-Z\d_]+$)/.test(name) ? before.replace('/', '') : '');
-  if (closing !== '') return { from, to: endOfQuote(closing, text, from) };
-  return { from, to: matchAt(startsWith(assignment) ? assignmentEnd : wordEnd, text, from + 1)!.index };
+  const isYaml = isOnlyYaml || (mayBeYaml && matchAt(afterYamlKey, text, valueAt) !== null);
+  const end = isYaml ? plainScalarEnd : startsWith(assignment) ? assignmentEnd : wordEnd;
+  const to = closing === '' ? matchAt(end, text, from + 1)!.index : endOfQuote(closing, text, from);
+  const keyAt = valueAt - separator.length + separator.trimEnd().length - 1; // the colon or the dash
+  return { from, to: isYaml || closing !== '' ? endOfContinuation(text, to, keyAt) : to };
 }
 
 /**
@@ -173,9 +186,4 @@ function endOfQuote(opened: string, text: string, from: number): number {
   for (let end = matchAt(quoteEnd, text, from); end !== null; end = quoteEnd.exec(text))
     if (end[0] === '\n' || kindOf(end[0]) === kindOf(opened)) return end.index;
   return text.length;
-}
-
-function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
-  pattern.lastIndex = at;
-  return pattern.exec(text);
 }

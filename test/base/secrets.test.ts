@@ -32,16 +32,44 @@ it.each([
 });
 
 it.each([
-  ['Authorization: Bearer a1 token=b2: etcdserver: x', 'Authorization: Bearer xxxxx token=xxxxx: etcdserver: x'],
+  ['Authorization: Bearer a1 token=b2: etcdserver: x', 'Authorization: Bearer xxxxx: etcdserver: x'],
+  ['sent Bearer a1 token=b2: etcdserver: x', 'sent Bearer xxxxx token=xxxxx: etcdserver: x'],
+  ['rejected password: a1 for user root', 'rejected password: xxxxx for user root'],
+  ['etcd --password \\\n  a1 --name a \\\n  --debug', 'etcd --password \\\n  xxxxx --name a \\\n  --debug'],
   [String.raw`{"password":"a \" b","user":"c"}`, '{"password":"xxxxx","user":"c"}'],
   ['export A_TOKEN=two words # comment\nB=c', 'export A_TOKEN=xxxxx # comment\nB=c'],
-  ['- value: Bearer a1\n  name: HEADER', '- value: xxxxx\n  name: HEADER'],
+  ['- value: Bearer a1\n  name: HEADER', '- value: Bearer xxxxx\n  name: HEADER'],
   ['- value: |\n    a1\n  name: TOKEN', '- value: xxxxx\n  name: TOKEN'],
   ['ssh://me:pw@h1', 'ssh://xxxxx@h1'],
   ['password="the quick fox" failed', 'password="xxxxx" failed'],
   ['a=http://me:pw@h1:2380,b=http://me:pw@h2:2380', 'a=http://xxxxx@h1:2380,b=http://xxxxx@h2:2380'],
 ])('secret redaction turns %j into %j', (text, shown) => {
   expect(redact(text)).toBe(shown);
+});
+
+it.each([
+  ['password: ', '|\n  the first line\n\n  second: line', '\nnext: kept'],
+  ['password: ', '>- # comment\r\n  one two\r\n  three', '\r\nnext: kept'],
+  ['  password: ', '|2\n      one\n    two', '\n  next: kept'],
+  ['password: ', '&anchor !!str |\n  one two', '\nnext: kept'],
+  ['password: ', '&anchor one', '\nnext: kept'],
+  ['password: ', 'one two', ' # kept\nnext: kept'],
+  ['password: ', '# note: rotated\n  one two', '\nnext: kept'],
+  ['password:\n  ', '# comment\n  one two', '\nnext: kept'],
+  ['password:\n  ', 'the first line\n  and the second', '\nnext: kept'],
+  ['password: "', 'one\n  two three"', '\nnext: kept'],
+  ['- password: ', 'one\n    two three', '\n  next: kept'],
+  ['panic: token: ', '|\n  one two\n  three', '\nkept'],
+  ['- name: A_TOKEN\n  value: ', '|\n    the first line\n    two', '\n- name: B\n  value: kept'],
+  [`- name: A_TOKEN\n${'  # comment\n'.repeat(500)}  value: `, 'one two\n    three', '\n- name: B\n  value: kept'],
+  ['- value: ', 'the first line\n    two', '\n  name: kept'],
+  ['- --password\n- ', 'a first line\n  two', '\n- --kept'],
+  ['- --user\n# comment\n- ', '>\n  root:one two', '\n- --kept'],
+  ['{"error":"password: ', String.raw`|\n  one two\n  three"}`, '\nkept'],
+])('secret redaction hides a whole YAML value and keeps what follows it: %#', (before, secret, after) => {
+  const shown = `${before}xxxxx${after}`;
+  expect(redact(before + secret + after)).toBe(shown);
+  expect(redact(shown)).toBe(shown);
 });
 
 it("redaction keeps etcd's messages, and every example in the catalogue still matches the same problem", () => {
@@ -87,10 +115,18 @@ it.each([
     '\n#- ',
     '- --token\n#',
     '- --token ',
+    'name: token ',
+    'value: a: ',
+    'token: |\n',
+    'token: |\n ',
+    ' token: a\n',
+    'token: "\n ',
+    '\n',
   ],
 ])('secret redaction finishes within 5 s on 200 kB lines that repeat %j', (piece) => {
   const startedMs = performance.now();
-  for (const start of ['', 'token=', 'token="', '-----BEGIN ']) redact(start + piece.repeat(200_000 / piece.length));
+  for (const start of ['', 'token=', 'token="', 'token: |', 'name: token ', '-----BEGIN '])
+    redact(start + piece.repeat(200_000 / piece.length));
   // Quadratic time would be minutes.
   expect(performance.now() - startedMs).toBeLessThan(5_000);
 });

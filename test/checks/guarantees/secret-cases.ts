@@ -43,6 +43,7 @@ export const positions = [
   ...['- name: ETCD_ROOT_PASSWORD\n  value: %w', '{"kind":"Secret","data":{"a":"%u","b":"%u"}}'],
   String.raw`name: ETCD_ROOT_PASSWORD\n  value: %w`,
   ...['- value: %w\n  name: ETCD_ROOT_PASSWORD', '- name: ETCD_ROOT_PASSWORD\n  value: |\n    %w', 'password:\n  %w'],
+  ...['password: |\n  %p\n  %p', '- name: DB_PASSWORD\n  value: >-\n    the %p\n    %p'],
   ...['client-key-data: %u', 'tls.key: LS0tLS1CRUdJTiBSU0EgqzjA+qzj/A==', 'eyJhbGciOiJqzj.eyJ1c2Vyqzj.qzjSig'],
   ...['-----BEGIN EC PRIVATE KEY-----\nMHcCAQEqzj+A\nqzj/Aw==\n-----END EC PRIVATE KEY-----'],
   ...[
