@@ -23,7 +23,9 @@ it('the disk-placement experiment reports that the unthrottled disk of the remot
   for (const host of members) limitDisk(host, '/mnt/a', 60);
   const { text, read } = await run(`disk-placement ${hosts} --disk hdd=/mnt/a --disk ssd=/mnt/b --quick --rounds 3`);
   expect(text).toMatch(/Disk ssd: \/mnt\/b, ext4 on \/dev\/loop/);
-  expect(Number(/All on ssd: ([\d.]+) times/.exec(text)?.[1])).toBeGreaterThan(1.5);
+  // The advice is to move either the WAL or everything, but the table always ends with the ratio to the first variant.
+  const allOnSsd = read('verdict.json').recommendation!.rows.find(({ name }) => name === 'all on ssd')!;
+  expect(parseFloat(allOnSsd.cells.at(-1)!)).toBeGreaterThan(1.5);
   expect(read('result.json').targets[0]!.endpoints).toHaveLength(3);
 });
 
@@ -48,10 +50,11 @@ it('the shared-host experiment runs a neighbour in the idle I/O class under mq-d
 
 it.each([
   [50, 'The load meets its thresholds with Events in the same etcd'],
-  [2_500, 'but meets them with Events in another etcd'],
+  [7_500, 'but meets them with Events in another etcd'],
 ])('the separate-events experiment decides whether %d Events per second need their own etcd', async (rate, advice) => {
-  // Without a limit, a fast machine also sustains the storm, with 0.4 cores per member.
-  for (const host of members) limitCpu(host, 0.25);
+  // The storm must exceed the limit on a fast machine, where 2,500 Events per second take 0.4 cores per member. On a
+  // slow machine, the other requests take 0.13 cores, and a limit of twice that still throttles their bursts.
+  for (const host of members) limitCpu(host, 0.5);
   const { text } = await run(`separate-events ${hosts} --dir /mnt/a --quick --rounds 1 --set eventsPerSec=${rate}`);
   expect(text).toContain(advice);
 });
