@@ -100,7 +100,7 @@ const afterYamlKey = /(?<=(?:^|\n|\\n)[ \t-]{0,80}["']?[\w.-]{1,80}["']?: {1,40}
 const detachedLabels = [
   // A variable of a pod.
   /\bname: +["']?(?<name>[\w.-]{1,80})(?![\w.-])(?:(?!\bname:)[^])*?\b(?<separator>value:\s{0,40})/g,
-  // A variable of a pod that lists its value first. A quotation may omit the name, so every such value is a secret.
+  // A variable of a pod that lists its value first. A quotation may omit the name, so the name defaults to `secret`.
   /- (?<separator>value:\s{1,40})/g,
   // A list of arguments.
   /- ["']?(?<name>--[\w-]{1,60})["']?(?:[ \t].{0,500})?(?:\r?\n *(?:#.*)?){0,40}(?<separator>\r?\n *- +)(?!["']?--)/g,
