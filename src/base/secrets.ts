@@ -8,6 +8,25 @@ import { blockMarker, endOfBlock, endOfContinuation, plainScalarEnd } from './ya
 
 export const hidden = 'xxxxx'; // the placeholder that Go uses for a password in a URL
 
+/** A name that may introduce a secret, as in `"password": `. */
+interface Label {
+  /** The quote or slash that precedes the name, if any. */
+  readonly before: string;
+  readonly name: string;
+  readonly separator: string;
+  /** The index after the separator. */
+  readonly end: number;
+}
+
+/** The text after a label. It starts after its quote, and after a prefix that is kept, such as `Bearer ` or `root:`. */
+interface Value {
+  readonly from: number;
+  readonly openingQuote: string | undefined;
+}
+
+/** A login is `user:password`. A key may be given as the path of its file, which is not a secret. */
+type SecretKind = 'password' | 'login' | 'key';
+
 /** Secrets that are recognizable by their format alone, without a preceding name. */
 const shapes = new RegExp(
   [
@@ -42,7 +61,7 @@ const separators = [
  * Matches a name that may precede a secret. It searches for the end of the name, which is much faster than testing
  * every word.
  */
-const label = new RegExp(
+const directLabels = new RegExp(
   String.raw`(?:(?:pass(?:word|wd|phrase)?|pwd|secret|token|credential|key)s?(?:[_-]?(?:\d{1,3}|data|value|hash))?` +
     String.raw`|authorization|cookie|bearer|basic|user|-u)(?<=(?<before>["'/]?)(?<name>[\w.–—-]{1,80}))` +
     String.raw`(?<separator>(?:${quote})?(?:${separators.join('|')}))`,
@@ -71,12 +90,16 @@ error etcdserver exec expired failed file flag for from has if illegal in invali
 parse permission read realm refers requires rpc set should signature takes the tls to token unable unexpected unknown variable was
 when will with without write x509`;
 const prose = new RegExp(String.raw`(?<=\s)(?:${proseWords.replace(/\s/g, '|')})(?::? |$)`, 'y');
-/** Empty values, options, references and placeholders. */
+/** Empty values, references and placeholders. */
 const harmless = new RegExp(
-  String.raw`${hidden}|(?<=\s)--|https?://|jwt,|\$\(|\$\{\w+\}|\{\{|` +
+  String.raw`${hidden}|jwt,|\$\(|\$\{\w+\}|\{\{|` +
     String.raw`(?:|true|false|null|simple|jwt|\$[A-Z_][A-Z\d_]*|<[\w .-]{1,40}>|\*+|…|PASSWORD|TOKEN|NAME|VALUE)(?:${quote})?[,;:.)\]}]{0,3}(?:\s|$|",)`,
   'y',
 );
+/** The next option of a command. After a colon or an equals sign, two dashes start a value instead. */
+const nextOption = /(?=--)(?<=\s)(?<![:=]\s{1,80})/y;
+/** The URL of a member, whose name may contain `secret`. Any other URL can be a secret itself, as that of a webhook is. */
+const memberUrl = /https?:\/\/[\w.@:[\]-]{1,260}:\d{1,5}\/?(?![^\s,"'\\])/y;
 const keyFile = /(?:[~.]{0,2}\/|[A-Z]:\\)[\w./\\@-]{0,200}(?![\w+=/])|[^\s"']{1,200}\.(?:key|pem|crt)\b/y;
 /** Matches `user:password`, but not a container's `1000:1000` or a Kubernetes user that starts with `system:`. */
 const login = new RegExp(String.raw`(${quote})?(?!\d+:\d+\b|system:)[^\s:"'=]{1,100}:(${quote}(?=[^\s,\]]))?`, 'y');
@@ -92,7 +115,8 @@ const quoteEnd = /(\\*)["'“”‘’](?=[\s,;:.)\]}>]|\\{0,7}["n]|$)|\\+|\n/g;
 /** A separator that YAML uses: the colon after a key, or the dash of a list. */
 const yamlSeparator = new RegExp(`[:-]${space}+$`);
 /** A message does not use these separators: a pod's `value:`, or a line break before the value. */
-const yamlOnlySeparator = /value|\n|\\n/;
+const occursOnlyInYaml = (separator: string): boolean =>
+  yamlSeparator.test(separator) && /value|\n|\\n/.test(separator);
 /** A YAML key starts its line. Later in a line, `name: value` is part of a message, which continues after the value. */
 const afterYamlKey = /(?<=(?:^|\n|\\n)[ \t-]{0,80}["']?[\w.-]{1,80}["']?: {1,40})/y;
 
@@ -113,7 +137,7 @@ const overlapChars = 40;
 export function redact(given: string): string {
   let text = given.replace(shapes, hidden);
   for (const place of places) text = text.replace(place, `$1${hidden}`);
-  return [...detachedLabels, label].reduce(redactAfter, text);
+  return [...detachedLabels, directLabels].reduce(redactAfter, text);
 }
 
 /** Redacts the secrets that follow the matches of `labels`. */
@@ -146,35 +170,48 @@ export function fragmentRemover(source: string): (part: string) => string {
 /** The span of the secret that follows a label. Null if the name or the value shows that there is none. */
 function secretAfter(found: RegExpExecArray, text: string): { from: number; to: number } | null {
   const { before = '', name = 'secret', separator = '' } = found.groups!;
-  const isSecret = secretName.test(name) || name === 'Basic';
-  const isKey = !isSecret && keyName.test(name.replace(/(?<=[a-z])K/g, '-k'));
-  const isLogin = userName.test(name) || (name === 'user' && separator.startsWith(' add'));
-  const isPath = before === '/' && !separator.includes('=');
-  if (!(isSecret || isKey || isLogin) || isPath) return null;
+  const label: Label = { before, name, separator, end: found.index + found[0].length };
+  const kind = kindOfSecret(label);
+  if (kind === null) return null;
+  if (yamlSeparator.test(separator) && matchAt(blockMarker, text, label.end) !== null)
+    return { from: label.end, to: endOfBlock(text, label.end) };
 
-  const valueAt = found.index + found[0].length;
-  const mayBeYaml = yamlSeparator.test(separator);
-  const isOnlyYaml = mayBeYaml && yamlOnlySeparator.test(separator);
-  if (mayBeYaml && matchAt(blockMarker, text, valueAt) !== null)
-    return { from: valueAt, to: endOfBlock(text, valueAt) };
-
-  const start = matchAt(isLogin ? login : opening, text, valueAt);
+  const start = matchAt(kind === 'login' ? login : opening, text, label.end);
   if (start === null) return null;
-  const [from, opened] = [start.index + start[0].length, start[2] ?? start[1]];
-  const startsWith = (pattern: RegExp): boolean => matchAt(pattern, text, from) !== null;
-  if (startsWith(harmless) || (isKey && startsWith(keyFile))) return null;
-  if (startsWith(prose) && !isOnlyYaml) return null;
-  if (notLabel.test(name + separator)) return null;
-  if (!isLogin && inSentence.test(name + separator) && opened === undefined && !startsWith(unlikeWord)) return null;
-  if (separator === ':' && !/pass/i.test(name) && opened === undefined && startsWith(port)) return null; // host:port, not a secret
+  const value: Value = { from: start.index + start[0].length, openingQuote: start[2] ?? start[1] };
+  return isOrdinaryText(kind, label, value, text) ? null : { from: value.from, to: endOfValue(label, value, text) };
+}
 
+function kindOfSecret({ before, name, separator }: Label): SecretKind | null {
+  const isPath = before === '/' && !separator.includes('=');
+  if (isPath) return null;
+  if (userName.test(name) || (name === 'user' && separator.startsWith(' add'))) return 'login';
+  if (secretName.test(name) || name === 'Basic') return 'password';
+  return keyName.test(name.replace(/(?<=[a-z])K/g, '-k')) ? 'key' : null;
+}
+
+/** Tells whether the text after a secret's name is something else, such as a reference or the rest of a sentence. */
+function isOrdinaryText(kind: SecretKind, { name, separator }: Label, value: Value, text: string): boolean {
+  const startsWith = (pattern: RegExp): boolean => matchAt(pattern, text, value.from) !== null;
+  if ([harmless, nextOption, memberUrl].some(startsWith) || (kind === 'key' && startsWith(keyFile))) return true;
+  if (notLabel.test(name + separator) || (startsWith(prose) && !occursOnlyInYaml(separator))) return true;
+  if (value.openingQuote !== undefined) return false;
+  const isHostAndPort = separator === ':' && !/pass/i.test(name) && startsWith(port);
+  return isHostAndPort || (kind !== 'login' && inSentence.test(name + separator) && !startsWith(unlikeWord));
+}
+
+function endOfValue(label: Label, { from, openingQuote }: Value, text: string): number {
+  const { before, name, separator } = label;
+  const keyAt = label.end - separator.length + separator.trimEnd().length - 1; // the colon or the dash
   // A quote may also open before the name, as in `Environment="PASSWORD=two words"`.
-  const closing = opened ?? (separator === '=' && /^(?:--|[A-Z\d_]+$)/.test(name) ? before.replace('/', '') : '');
-  const isYaml = isOnlyYaml || (mayBeYaml && matchAt(afterYamlKey, text, valueAt) !== null);
-  const end = isYaml ? plainScalarEnd : startsWith(assignment) ? assignmentEnd : wordEnd;
-  const to = closing === '' ? matchAt(end, text, from + 1)!.index : endOfQuote(closing, text, from);
-  const keyAt = valueAt - separator.length + separator.trimEnd().length - 1; // the colon or the dash
-  return { from, to: isYaml || closing !== '' ? endOfContinuation(text, to, keyAt) : to };
+  const isAssignment = separator === '=' && /^(?:--|[A-Z\d_]+$)/.test(name);
+  const opened = openingQuote ?? (isAssignment ? before.replace('/', '') : '');
+  if (opened !== '') return endOfContinuation(text, endOfQuote(opened, text, from), keyAt);
+
+  const endAt = (pattern: RegExp): number => matchAt(pattern, text, from + 1)!.index;
+  const followsYamlKey = yamlSeparator.test(separator) && matchAt(afterYamlKey, text, label.end) !== null;
+  if (followsYamlKey || occursOnlyInYaml(separator)) return endOfContinuation(text, endAt(plainScalarEnd), keyAt);
+  return endAt(matchAt(assignment, text, from) === null ? wordEnd : assignmentEnd);
 }
 
 /**

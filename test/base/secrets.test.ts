@@ -22,6 +22,8 @@ it.each([
   '--user "root:$ETCD_ROOT_PASSWORD" --password=${PW} --token $(cat f) --user NAME:PASSWORD token: <token> password: {{ pw }}',
   'docker run --user 1000:1000 docker://quay.io/etcd@sha256:0a',
   '--initial-cluster vault-secret=https://vault-secret:2380,b=https://b:2380 dial tcp vault-secret:2380',
+  'a-secret=http://[fd00::1]:2380/,b=http://b:2380',
+  'etcdctl --password --endpoints a\netcdctl --token \\\n  --debug',
   'ssh://admin@cp1:22',
   'secret:\n  defaultMode: 420',
   'Password:\nhttp://10.0.0.1:2379 is healthy',
@@ -40,6 +42,14 @@ it.each([
   ['export A_TOKEN=two words # comment\nB=c', 'export A_TOKEN=xxxxx # comment\nB=c'],
   ['- value: Bearer a1\n  name: HEADER', '- value: Bearer xxxxx\n  name: HEADER'],
   ['- value: |\n    a1\n  name: TOKEN', '- value: xxxxx\n  name: TOKEN'],
+  ['A_TOKEN=https://hooks.example/a1 B=c', 'A_TOKEN=xxxxx B=c'],
+  ['{"secret":"https://a1.hooks.example"}', '{"secret":"xxxxx"}'],
+  ['rejected token: http://hooks.example:8080/a1 for user root', 'rejected token: xxxxx for user root'],
+  ['- name: A_TOKEN\n  value: https://hooks.example/a1', '- name: A_TOKEN\n  value: xxxxx'],
+  ['- value: https://hooks.example:443?a1\n  name: A_TOKEN', '- value: xxxxx\n  name: A_TOKEN'],
+  ['- value: --a1\n  name: A_TOKEN', '- value: xxxxx\n  name: A_TOKEN'],
+  ['password: --a1', 'password: xxxxx'],
+  ['password = --a1', 'password = xxxxx'],
   ['ssh://me:pw@h1', 'ssh://xxxxx@h1'],
   ['password="the quick fox" failed', 'password="xxxxx" failed'],
   ['a=http://me:pw@h1:2380,b=http://me:pw@h2:2380', 'a=http://xxxxx@h1:2380,b=http://xxxxx@h2:2380'],
@@ -61,15 +71,20 @@ it.each([
   ['- password: ', 'one\n    two three', '\n  next: kept'],
   ['panic: token: ', '|\n  one two\n  three', '\nkept'],
   ['- name: A_TOKEN\n  value: ', '|\n    the first line\n    two', '\n- name: B\n  value: kept'],
-  [`- name: A_TOKEN\n${'  # comment\n'.repeat(500)}  value: `, 'one two\n    three', '\n- name: B\n  value: kept'],
   ['- value: ', 'the first line\n    two', '\n  name: kept'],
   ['- --password\n- ', 'a first line\n  two', '\n- --kept'],
   ['- --user\n# comment\n- ', '>\n  root:one two', '\n- --kept'],
   ['{"error":"password: ', String.raw`|\n  one two\n  three"}`, '\nkept'],
-])('secret redaction hides a whole YAML value and keeps what follows it: %#', (before, secret, after) => {
+])('secret redaction hides a whole YAML value and keeps what follows it: %j before %j', (before, secret, after) => {
   const shown = `${before}xxxxx${after}`;
   expect(redact(before + secret + after)).toBe(shown);
   expect(redact(shown)).toBe(shown);
+});
+
+it("secret redaction hides the value of a pod's variable after 500 lines of comments", () => {
+  const before = `- name: A_TOKEN\n${'  # comment\n'.repeat(500)}  value: `;
+  const after = '\n- name: B\n  value: kept';
+  expect(redact(`${before}one two\n    three${after}`)).toBe(`${before}xxxxx${after}`);
 });
 
 it("redaction keeps etcd's messages, and every example in the catalogue still matches the same problem", () => {
@@ -97,6 +112,8 @@ it.each([
     'token="',
     'token=\\',
     'token=:',
+    'token=http://',
+    'token: --',
     'key-',
     '://',
     '://a:',
