@@ -4,6 +4,7 @@
  */
 import { type Document, type LineCounter, parseDocument, type Tags, type YAMLError } from 'yaml';
 import { messageOf } from '../base/failure.ts';
+import { yamlReason } from '../base/yaml-reason.ts';
 import { excessIn } from './yaml-limits.ts';
 
 export type ParsedFile = { readonly document: Document; readonly root: unknown } | { readonly fault: YamlFault };
@@ -66,10 +67,9 @@ export function yamlLimit(message: string): string | null {
 /** Formats an error like go-yaml does, but with the reason that our parser gave. */
 function yamlFault(error: YAMLError): YamlFault {
   const line = error.linePos?.[0].line ?? 1;
-  const typed = error.message.split('\n')[0]!.replace(/ at line \d+, column \d+:?$/, '');
-  const limit = yamlLimit(typed);
+  const limit = yamlLimit(error.message);
   return {
-    message: `error converting YAML to JSON: yaml: line ${line}: ${limit ?? typed}`,
+    message: `error converting YAML to JSON: yaml: line ${line}: ${limit ?? yamlReason(error.message)}`,
     line,
     isLimit: limit !== null,
   };

@@ -4,6 +4,7 @@
  */
 import { parseDocument } from 'yaml';
 import { Failure, messageOf, shortened } from '../../base/failure.ts';
+import { yamlReason } from '../../base/yaml-reason.ts';
 import { yamlLimit } from '../../flags/config-yaml.ts';
 import { parametersOf } from './parameters.ts';
 import type { FieldPath } from './workload-rules.ts';
@@ -183,12 +184,12 @@ function scalar(text: string, flag: string): unknown {
     const document = parseDocument(text, { prettyErrors: false, logLevel: 'error' });
     const [error] = document.errors;
     if (error !== undefined)
-      throw failure(`${flag} is not valid YAML: ${error.message}`, 'put the argument in single quotes');
+      throw failure(`${flag} is not valid YAML: ${yamlReason(error.message)}`, 'put the argument in single quotes');
     return document.toJS({ maxAliasCount: 0 }) as unknown;
   } catch (thrown) {
     if (thrown instanceof Failure) throw thrown;
     throw failure(
-      `${flag} cannot be read: ${yamlLimit(messageOf(thrown)) ?? messageOf(thrown)}`,
+      `${flag} cannot be read: ${yamlLimit(messageOf(thrown)) ?? yamlReason(messageOf(thrown))}`,
       'use a plain value, without YAML aliases or deep nesting',
     );
   }

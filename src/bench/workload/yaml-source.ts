@@ -5,6 +5,7 @@
 import { type Document, isMap, isNode, isPair, LineCounter, parseDocument, type YAMLError } from 'yaml';
 import type { z } from 'zod';
 import { Failure, messageOf } from '../../base/failure.ts';
+import { yamlReason } from '../../base/yaml-reason.ts';
 import { aliasesMax, yamlLimit } from '../../flags/config-yaml.ts';
 import { type AppliedOverride, formatPath } from './workload-overrides.ts';
 import type { FieldPath, Problem } from './workload-rules.ts';
@@ -28,7 +29,7 @@ export class Source {
     const [error] = this.#document.errors;
     if (error === undefined) return;
     if (yamlLimit(error.message) !== null) throw this.#unreadable(error, error.pos[0]);
-    throw this.#at(error.pos[0], `is not valid YAML: ${yamlReason(error)}`);
+    throw this.#at(error.pos[0], `is not valid YAML: ${reasonOf(error)}`);
   }
 
   data(): unknown {
@@ -42,7 +43,7 @@ export class Source {
   /** The error for a file that exceeds a limit of the parser. */
   #unreadable(thrown: unknown, offset = 0): Failure {
     const message = messageOf(thrown);
-    return this.#at(offset, `cannot be read: ${yamlLimit(message) ?? firstLine(message)}`);
+    return this.#at(offset, `cannot be read: ${yamlLimit(message) ?? yamlReason(message)}`);
   }
 
   /**
@@ -108,14 +109,10 @@ export function overlaps(a: FieldPath, b: FieldPath): boolean {
 }
 
 /** The message of the parser, without its advice for programmers. */
-function yamlReason({ code, message }: YAMLError): string {
+function reasonOf({ code, message }: YAMLError): string {
   return code === 'MULTIPLE_DOCS'
     ? 'a second document starts here, but a workload must be a single document'
-    : firstLine(message);
-}
-
-function firstLine(text: string): string {
-  return text.split('\n')[0] ?? '';
+    : yamlReason(message);
 }
 
 type Issue = z.core.$ZodIssue;

@@ -3,6 +3,7 @@
  * empty part, with no text, items or entries, so that lookups can be chained safely.
  */
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments, Scalar } from 'yaml';
+import { yamlReason } from '../../base/yaml-reason.ts';
 import type { Location } from '../deployment.ts';
 import type { Placed, Variable } from '../launch.ts';
 
@@ -34,8 +35,7 @@ export function parseYaml({ text, file, line }: Placed): ParsedYaml {
       .map((document) => new YamlPart({ file, document, lines, linesBefore })),
     faults: documents.flatMap(({ errors: [error] }) => {
       if (error === undefined) return [];
-      const reason = error.message.split('\n')[0]!.replace(/ at line \d+, column \d+:?$/, '');
-      return [{ text: reason, file, line: linesBefore + lines.linePos(error.pos[0]).line }];
+      return [{ text: yamlReason(error.message), file, line: linesBefore + lines.linePos(error.pos[0]).line }];
     }),
   };
 }

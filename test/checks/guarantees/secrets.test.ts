@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { usage } from '../../../src/base/failure.ts';
 import { redact } from '../../../src/base/secrets.ts';
 import { FailureRecorder } from '../../../src/bench/load/outage-records.ts';
+import { Source } from '../../../src/bench/workload/yaml-source.ts';
 import { explain } from '../../../src/checks/advice/explain.ts';
 import { withoutSecrets } from '../../../src/checks/evidence/redaction.ts';
 import { repeatingCommand } from '../../../src/cli/repeating-command.ts';
@@ -69,6 +70,21 @@ it.each([
     expect(leakIn(await check('line.env', encode(inputs['line.env']!(text)), [], evidenceOnly))).toBeNull();
   expect(redact(redact(text))).toBe(redact(text));
 });
+
+it.each(['| qzj qzj', '>qzj', '*qzj', '!qzj!', '!qzj!qzj', '!<qzj', '"qzj" qzj', String.raw`"a\Uqzj"`, ']qzj'])(
+  'the error about invalid YAML does not quote the password %s',
+  async (password) => {
+    const files = {
+      'etcd.yaml': inputs['etcd.yaml']!(`discovery-password: ${password}`),
+      'compose.yml': `services:\n  etcd:\n    image: etcd\n    environment:\n      DB_PASSWORD: ${password}\n`,
+    };
+    for (const [name, text] of Object.entries(files))
+      expect(leakIn(await check(name, Buffer.from(text), ['--config'], evidenceOnly))).toBeNull();
+    const readWorkload = () => new Source(`flags:\n  discovery-password: ${password}\n`, 'workload.yaml').data();
+    expect(readWorkload).toThrow(/^workload\.yaml/);
+    expect(readWorkload).not.toThrow(canary);
+  },
+);
 
 it('keeps a secret in any line of a recorded file out of the evidence', async () => {
   const recorded = [...filesOf('golden/released/logs'), ...filesOf('outputs/etcdctl/recorded')];
