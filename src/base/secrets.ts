@@ -42,7 +42,11 @@ const shapes = new RegExp(
 const places = [
   // A password in a URL may contain an unencoded slash. An ssh user name is kept, so that the command can be repeated.
   /(:\\?\/\\?\/)(?:[^\s/:"[]*:(?!\d+[/,])(?:(?!:\\?\/\\?\/|",)\S)*|(?<!ssh:..)[^\s/"]+)(?=@)/g,
-  /([?&](?:key|sig|signature|auth)=|discovery\.etcd\.io\/(?!new\b))[^\s&"'\\]+/gi,
+  /([?&](?:key|sig|signature|auth)=)[^\s&"'\\]+/gi,
+  // The path of a discovery URL is its token. The host, the setting or etcd's request for the size identifies such a URL.
+  /((?:discovery\.etcd\.io|\/\/discovery\.[\w.:-]{1,260})\/)(?!new\b)[^\s&"'\\]+/gi,
+  /(discovery(?:[_-]url)?[\s"'\\=:,-]{1,40}https?:\/\/[^\s/"']{1,300}\/)(?!new\b)[^\s"'\\]+/gi,
+  /(\/)[^\s/"']{1,200}(?=\/_config\/size)/g,
   /(\b(?:stringData|data)(?:\\{0,7}": ?\{|:map\[))[^}\]]+/g, // the data of a Kubernetes Secret
 ];
 
@@ -107,9 +111,10 @@ const opening = new RegExp(String.raw`\[?(${quote})?(?:(?:Bearer|Basic|Token|Neg
 const unlikeWord = /[a-z]{0,40}[A-Z\d]\S{3}|[a-z]{3,40}\d/y;
 const port = /\d{2,5}\b/y;
 const wordEnd = /(?<!\\)\s|\\{0,7}["'][,}\]]|[,;:)\]}"'\\]{0,8}(?:(?<!\\)\s|$)/g;
-/** In an environment file, a value with spaces needs no quotes. */
-const assignment = /(?<=(?:^|\n)(?:export )?[A-Z\d_]{1,80}[ =]{1,3})/y;
-const assignmentEnd = / [-\\#]| \w+=|: |\n|$/g;
+/** In an environment file or a Compose file, a value with spaces needs no quotes. A mistake can join two of their lines. */
+const assignment = /(?<=(?:^|\n)(?:export )?[A-Z\d_]{1,80}[ =]{1,3}|\b[A-Z][A-Z\d_]{0,80}=)/y;
+/** The next option, variable or line, or the end of the JSON string that contains the assignment. */
+const assignmentEnd = / [-\\#]| \w+=|: |\n|\\{0,7}"(?:, ?\\{0,7}"|[}\]]{1,8}(?:\s|$))|$/g;
 const quoteEnd = /(\\*)["'“”‘’](?=[\s,;:.)\]}>]|\\{0,7}["n]|$)|\\+|\n/g;
 
 /** A separator that YAML uses: the colon after a key, or the dash of a list. */
