@@ -337,7 +337,7 @@ describe('an invalid or contradictory configuration exits with code 1', () => {
     [
       'verify',
       ['--discovery=http://me:secret@10.0.0.9:2379/v2/keys/x'],
-      '--discovery "http://xxxxx@10.0.0.9:2379/v2/keys/x" is not a valid discovery URL: use the form http://HOST:PORT/v2/keys/TOKEN',
+      '--discovery "http://xxxxx@10.0.0.9:2379/xxxxx" is not a valid discovery URL: use the form http://HOST:PORT/v2/keys/TOKEN',
     ],
     ['verify', ['--discovery-token=x'], 'both --discovery-token and --discovery-endpoints must be set'],
     ['verify', ['--auto-compaction-mode=foo'], 'unknown auto-compaction-mode "foo"'],
