@@ -4,7 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
-import { parseExposition } from '../../src/metrics/exposition.ts';
+import { parseEndpoint } from '../../src/client/endpoint.ts';
+import { Scraper } from '../../src/metrics/scrape.ts';
 import { onlyRun, serversBelow, start } from '../tools/bench.ts';
 import { Cgroup } from '../tools/cgroup.ts';
 import { startEtcd } from '../tools/etcd.ts';
@@ -91,8 +92,11 @@ export async function runLimited(scenario: Scenario, disk: string) {
 export async function countKeys(pid: number): Promise<number> {
   try {
     const [, url] = /--listen-client-urls[=\0]([^\0,]+)/.exec(readFileSync(`/proc/${pid}/cmdline`, 'utf8'))!;
-    const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(500) });
-    return parseExposition(await response.text()).value('etcd_debugging_mvcc_keys_total') ?? 0;
+    // If `fetch` is aborted while it reads the body, its promise may never settle (nodejs/node#56917).
+    const scraper = new Scraper(parseEndpoint(url!), null, { timeoutMs: 500 });
+    const { exposition } = await scraper.scrape();
+    scraper.close();
+    return exposition?.value('etcd_debugging_mvcc_keys_total') ?? 0;
   } catch {
     return 0;
   }
