@@ -15,7 +15,16 @@ import {
   type Variable,
   type Unread,
 } from '../launch.ts';
-import { lostAssignments, systemdWords, type UnitLine, unitLines, valuesOf, variablesOf } from '../text/unit-lines.ts';
+import {
+  lostAssignments,
+  openQuote,
+  systemdWords,
+  unclosedAssignments,
+  type UnitLine,
+  unitLines,
+  valuesOf,
+  variablesOf,
+} from '../text/unit-lines.ts';
 import { repeatsIn } from '../text/repeats.ts';
 import { optionsIn, type VariableLines, variablesIn } from '../text/variable-lines.ts';
 import { isScriptFile, isShell, merged, programOf, wordsIn } from '../text/words.ts';
@@ -78,6 +87,7 @@ export async function readUnit(text: string, path: string, others: OtherFiles): 
       ...files.flatMap((file) => file.dropped),
       ...environment.dropped,
       ...lostAssignments(valuesOf(lines, 'Service', 'Environment')),
+      ...unclosedAssignments(lines),
       ...repeatsIn(variablesOf(lines)),
       ...left,
     ],
@@ -120,11 +130,6 @@ async function missingProgram(command: Placed | undefined, machine: OtherFiles |
   // A copy of another host's configuration has no programs at all, not even /bin/sh.
   const isThere = program.startsWith('/') && ((await isOnMachine(program)) || !(await isOnMachine('/bin/sh')));
   return isThere ? null : { ...first, text: program };
-}
-
-/** The closing quote that is missing at the end of the text, or '' if none is. */
-function openQuote(text: string): string {
-  return /^["']/.exec(text.replace(/\\[^]|"(?:[^"\\]|\\[^])*"|'[^']*'|[^"'\\]/g, ''))?.[0] ?? '';
 }
 
 const commandPrefix = /^[-@:+!|]+/;

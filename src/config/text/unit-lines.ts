@@ -2,6 +2,7 @@
  * Parses the syntax of systemd units, drop-ins and quadlets (systemd.syntax(7)) into sections, keys and values. It also
  * reports lines that systemd would ignore.
  */
+import { formatList } from '../../base/figures.ts';
 import { type Placed, type Variable, variableOf } from '../launch.ts';
 import { passedVariable } from './docker-options.ts';
 import { withoutValues, wordsIn } from './words.ts';
@@ -97,6 +98,26 @@ export function lostAssignments(values: readonly Placed[]): readonly Placed[] {
   });
 }
 
+/** The closing quote that is missing at the end of the text, or '' if none is. */
+export function openQuote(text: string): string {
+  return /^["']/.exec(text.replace(/\\[^]|"(?:[^"\\]|\\[^])*"|'[^']*'|[^"'\\]/g, ''))?.[0] ?? '';
+}
+
+/** The start of a value of `Environment=`, up to the word whose quote is not closed. systemd ignores the rest. */
+function beforeOpenQuote(text: string): string {
+  if (openQuote(text) === '') return text;
+  return /^(?:(?:\\[^]|"(?:[^"\\]|\\[^])*"|'[^']*'|[^"'\\\s])*\s)*/.exec(text)![0];
+}
+
+/** Finds the variables of etcd that systemd ignores because of a missing quote. Their values may be secrets. */
+export function unclosedAssignments(lines: readonly UnitLine[]): readonly Placed[] {
+  return valuesOf(lines, 'Service', 'Environment').flatMap((value) => {
+    const names = value.text.slice(beforeOpenQuote(value.text).length).match(/\bETCD_\w+(?==)/g);
+    if (names === null) return [];
+    return [{ ...value, text: `Environment= does not set ${formatList(names)}, because a closing quote is missing` }];
+  });
+}
+
 /** An empty value resets all earlier values of the key. */
 export function valuesOf(lines: readonly UnitLine[], section: string, key: string): readonly Placed[] {
   const values = lines.filter((line) => line.section === section && line.key === key);
@@ -106,7 +127,7 @@ export function valuesOf(lines: readonly UnitLine[], section: string, key: strin
 /** What `Environment=` sets. */
 export function variablesOf(lines: readonly UnitLine[]): readonly Variable[] {
   return valuesOf(lines, 'Service', 'Environment')
-    .flatMap((value) => systemdWords(value, ' '))
+    .flatMap((value) => systemdWords({ ...value, text: beforeOpenQuote(value.text) }, ' '))
     .filter(({ text }) => text.includes('='))
     .map((word) => passedVariable(word));
 }

@@ -85,6 +85,18 @@ const kept: readonly Kept[] = [
     says: { 'ignored-settings': '--name in Environment= has no effect: put quotes around NAME=value' },
   },
   {
+    what: 'a missing quote drops the rest of an Environment= line, but not its start',
+    path: 'kv.service',
+    text: unit(
+      'Environment="ETCD_AUTO_COMPACTION_RETENTION=1" "ETCD_DATA_DIR=/d ETCD_SNAPSHOT_COUNT=x',
+      "Environment=ETCD_NAME=a ETCD_HEARTBEAT_INTERVAL='x",
+      'ExecStart=/bin/etcd',
+    ),
+    says: {
+      'ignored-settings': 'does not set ETCD_DATA_DIR and ETCD_SNAPSHOT_COUNT, because a closing quote is missing',
+    },
+  },
+  {
     what: 'env on its own line does not affect etcd',
     path: 'kv.sh',
     text: `env ETCD_NAME=a\netcd ${retention}\n`,
