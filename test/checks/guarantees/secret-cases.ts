@@ -46,6 +46,7 @@ export const positions = [
   ...['password: |\n  %p\n  %p', '- name: DB_PASSWORD\n  value: >-\n    the %p\n    %p'],
   ...['HOOK_TOKEN=https://hooks.example/%u', '- name: HOOK_TOKEN\n  value: https://%u.example', 'password: --%u'],
   ...['ETCD_DISCOVERY=https://d.example/%u', '--discovery http://d:2379/v2/keys/%u', '- DB_PASSWORD=%p'],
+  ...['discovery service token (http://d:2379/v2/keys/%u).', 'discovery cluster (100: Key not found (/%u) [7])'],
   ...['client-key-data: %u', 'tls.key: LS0tLS1CRUdJTiBSU0EgqzjA+qzj/A==', 'eyJhbGciOiJqzj.eyJ1c2Vyqzj.qzjSig'],
   ...['-----BEGIN EC PRIVATE KEY-----\nMHcCAQEqzj+A\nqzj/Aw==\n-----END EC PRIVATE KEY-----'],
   ...[
