@@ -50,12 +50,12 @@ init() {
   while :; do sleep 3600; done
 }
 
-# Runs on a host. Its arguments wrap the new sshd, and thus every later session.
+# Runs on a host. Its arguments wrap the new sshd, and thus every later session. -D keeps sshd a child of the wrapper.
 restart_sshd() {
   "$cgroup" add "$(group_of "$(hostname)")" $$
   kill "$(</run/sshd.pid)"
   timeout 10 sh -c 'while [ -e /run/sshd.pid ]; do sleep 0.05; done'
-  "$@" "${sshd[@]}" </dev/null &>/dev/null &
+  "$@" "${sshd[@]}" -D </dev/null &>/dev/null &
   timeout 10 sh -c 'until [ -s /run/sshd.pid ]; do sleep 0.05; done'
 }
 

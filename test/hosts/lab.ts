@@ -179,10 +179,10 @@ export function limitDisk(host: string, directory: string, perSecond: number, un
 
 /** Adds latency without limiting the rate, which a cgroup cannot do. */
 export function delayFsyncs(host: string, ms: number) {
-  copyFileSync(script, inLab('lab.sh')); // the host may not see the repository
-  const [restart, calls] = [`${inLab('lab.sh')} restart_sshd ${lab}`, 'fsync,fdatasync'];
-  const strace = `strace -f --seccomp-bpf -o /dev/null -e ${calls} -e inject=${calls}:delay_enter=${Math.round(1e3 * ms)}`;
-  change(host, `${restart} ${strace}`, restart);
+  // The host may not see the repository.
+  for (const name of ['lab.sh', 'delay-fsyncs.py']) copyFileSync(join(import.meta.dirname, name), inLab(name));
+  const restart = `${inLab('lab.sh')} restart_sshd ${lab}`;
+  change(host, `${restart} /usr/bin/python3 ${inLab('delay-fsyncs.py')} ${ms}`, restart);
 }
 
 export const shape = (host: string, rate: string) =>
@@ -203,6 +203,6 @@ export function delayToPeers(host: string, ms: number) {
 }
 
 export async function delay(host: string, ms: number, peers: readonly string[]) {
-  const source = readFileSync(join(import.meta.dirname, 'delay.py'), 'utf8');
+  const source = readFileSync(join(import.meta.dirname, 'delay-packets.py'), 'utf8');
   onTestFinished(await startUntilStopped(['on', lab, host, '/usr/bin/python3', '-c', source, String(ms), ...peers]));
 }

@@ -1,4 +1,4 @@
-"""delay.py MS ADDRESS...: delays the packets to these addresses until stdin closes. Not every kernel has netem."""
+"""delay-packets.py MS ADDRESS...: delays the packets to these addresses until stdin closes. Not every kernel has netem."""
 import collections, fcntl, os, select, socket, struct, subprocess, sys, time
 
 TUNSETIFF, IFF_TUN_NO_PI = 0x400454CA, 0x1001
