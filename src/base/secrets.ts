@@ -43,11 +43,12 @@ const places = [
   // A password in a URL may contain an unencoded slash. An ssh user name is kept, so that the command can be repeated.
   /(:\\?\/\\?\/)(?:[^\s/:"[]*:(?!\d+[/,])(?:(?!:\\?\/\\?\/|",)\S)*|(?<!ssh:..)[^\s/"]+)(?=@)/g,
   /([?&](?:key|sig|signature|auth)=)[^\s&"'\\]+/gi,
-  // The path of a discovery URL is its token. Such a URL is known by its host, by the word `discovery` shortly before it,
-  // or by etcd's request for the size. An error of the discovery service quotes only the path, in parentheses.
+  // The path of a discovery URL is its token. The host, or etcd's request for the size, identifies such a URL.
   /((?:discovery\.etcd\.io|\/\/discovery\.[\w.:-]{1,260})\/)(?!new\b)[^\s&"'\\]+/gi,
-  /(discovery[^/]{1,80}(?:(?<=https?:)\/\/[^\s/"']{1,300}|\()\/)(?!new\b|,)[^\s"'\\)]+/gi,
   /(\/)[^\s/"']{1,200}(?=\/_config\/size)/g,
+  // So does the word shortly before it, or before the bare path in an error of the service. etcd labels any error of its
+  // start `discovery failed`, and HOST:PORT is the placeholder in bench's own advice.
+  /(discovery(?! failed)[^/]{1,80}(?:(?<=https?:)\/\/(?!HOST:PORT)[^\s/"']{1,300}|\()\/)(?!new\b|,)[^\s"'\\)]+/gi,
   /(\b(?:stringData|data)(?:\\{0,7}": ?\{|:map\[))[^}\]]+/g, // the data of a Kubernetes Secret
 ];
 

@@ -26,6 +26,7 @@ it.each([
   'etcdctl --password --endpoints a\netcdctl --token \\\n  --debug',
   'http://etcd-discovery:2379/health https://h:6443/apis/discovery.k8s.io/v1 https://discovery.etcd.io/new?size=3',
   '--discovery-srv example.com --listen-client-urls http://a:2379/,http://b:2379/',
+  '{"msg":"discovery failed","error":"database file (/var/lib/etcd/member/snap/db) of the backend is missing"}',
   'ssh://admin@cp1:22',
   'secret:\n  defaultMode: 420',
   'Password:\nhttp://10.0.0.1:2379 is healthy',
