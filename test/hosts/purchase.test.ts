@@ -3,8 +3,7 @@ import { cpSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { change, inLab, limitCpu, limitDisk, limitMemory, members, run, shape, useLab } from './lab.ts';
 
-// The lab has only this machine's cores, so both loads are small. specification.test.ts limits the fsync latency: the strace
-// that delays fsyncs would take their p99 beyond 10 ms under these loads.
+// The lab has only this machine's cores, so both loads are small. Only specification.test.ts limits the fsync latency.
 const smallest = { cores: 2, memoryGib: 8, diskGib: 20, diskMegabytes: 50, networkMegabits: 1_000 };
 
 useLab({ diskGib: smallest.diskGib });

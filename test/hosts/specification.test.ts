@@ -28,7 +28,7 @@ describe.each([
     expect(requirements).toMatchObject({ fileSystem });
     const { fsyncMs, cores, writeIops, diskBytesPerSec, networkBytesPerSec } = requirements!.recommended;
     for (const host of members) {
-      delayFsyncs(host, 0.6 * fsyncMs); // the disk and strace add the rest of the p99
+      delayFsyncs(host, 0.6 * fsyncMs); // the real fsync comes on top of the delay
       limitCpu(host, cores);
       limitDisk(host, directory, writeIops ?? expect.fail('no IOPS'));
       limitDisk(host, directory, diskBytesPerSec!, 'bps');
