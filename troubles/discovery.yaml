@@ -1,6 +1,6 @@
 told: bootstrapping through the discovery service failed
 why: With --discovery, the members of a new cluster find each other through a shared discovery service.
-remedy: Use a new discovery token for each cluster, or list the members in --initial-cluster instead.
+remedy: Check that the member can reach the discovery service, and that the cluster size is set there. Use a new discovery token for each cluster, or list the members in --initial-cluster instead.
 effect: does-not-start
 log:
   last-words:
@@ -21,5 +21,15 @@ log:
     - failed to get cluster size from discovery service
     - failed to register members itself to the discovery service
     - retry connecting to discovery service
+    - 'error #0: …'
+    - cURL the discovery token URL for details
+    - member with duplicated name has already been registered
+    - member with duplicated name has registered with discovery service token(…).
+    - please check (cURL) the discovery token for more information.
+    # etcd blames a reused token for any other error too, such as a wrong URL.
+    - do not reuse discovery token; generate a new one to bootstrap a cluster
+    - failed to bootstrap; discovery token was already used
+    - please do not reuse the discovery token and generate a new one to bootstrap the cluster.
 examples:
   - '{"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"discovery: size key not found"}'
+  - '2026-03-01 10:00:00.000001 E | etcdmain: failed to join discovery cluster (discovery: bad discovery endpoint)'

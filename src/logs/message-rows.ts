@@ -52,6 +52,12 @@ export const rows = {
   ended: [
     ...['discovery failed', 'failed to verify flags', 'error verifying flags, …', 'failed to start'],
     'flag provided but not defined: …',
+    // After an error of the discovery service, etcd logs one of these and exits without a fatal line.
+    'failed to bootstrap; discovery token was already used',
+    'failed to join discovery cluster (…)',
+    'member has been registered with discovery service',
+    'member with duplicated name has already been registered',
+    'member with duplicated name has registered with discovery service token(…).',
   ],
   'data-locked': [
     'another etcd process is using "…" and holds the file lock, or loading backend file is taking >10 seconds',
