@@ -182,7 +182,7 @@ describe('--discovery URL', () => {
     >;
     expect([missing.code, error]).toEqual([
       1,
-      expect.stringMatching(/^failed to join discovery cluster \(100: Key not found \(\/tok/),
+      expect.stringMatching(/^failed to join discovery cluster \(100: Key not found \(\/xxxxx\)/),
     ]);
     await execute('sh', ['-c', /curl .*$/.exec(remedy)![0].replace('value=3', 'value=1')]);
 
