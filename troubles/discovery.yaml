@@ -33,3 +33,4 @@ log:
 examples:
   - '{"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"discovery: size key not found"}'
   - '2026-03-01 10:00:00.000001 E | etcdmain: failed to join discovery cluster (discovery: bad discovery endpoint)'
+  - 'etcdmain: discovery token https://discovery.example.com/3e86b59982e4906e was used, but failed to bootstrap the cluster.'

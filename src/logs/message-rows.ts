@@ -52,7 +52,8 @@ export const rows = {
   ended: [
     ...['discovery failed', 'failed to verify flags', 'error verifying flags, …', 'failed to start'],
     'flag provided but not defined: …',
-    // After an error of the discovery service, etcd logs one of these and exits without a fatal line.
+    // After an error of the discovery service, etcd logs some of these and exits without a fatal line.
+    'discovery token … was used, but failed to bootstrap the cluster.',
     'failed to bootstrap; discovery token was already used',
     'failed to join discovery cluster (…)',
     'member has been registered with discovery service',
