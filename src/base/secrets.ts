@@ -46,8 +46,8 @@ const places = [
   // The path of a discovery URL is its token. The host, or etcd's request for the size, identifies such a URL.
   /((?:discovery\.etcd\.io|\/\/discovery\.[\w.:-]{1,260})\/)(?!new\b)[^\s&"'\\]+/gi,
   /(\/)[^\s/"']{1,200}(?=\/_config\/size)/g,
-  // So does the word shortly before it, or before the bare path in an error of the service. etcd labels any error of its
-  // start `discovery failed`, and HOST:PORT is the placeholder in bench's own advice.
+  // A URL, or a path in parentheses, that closely follows the word `discovery` also counts as a token. There are two
+  // exceptions: etcd logs `discovery failed` for every startup error, and bench's own advice contains HOST:PORT.
   /(discovery(?! failed)[^/]{1,80}(?:(?<=https?:)\/\/(?!HOST:PORT)[^\s/"']{1,300}|\()\/)(?!new\b|,)[^\s"'\\)]+/gi,
   /(\b(?:stringData|data)(?:\\{0,7}": ?\{|:map\[))[^}\]]+/g, // the data of a Kubernetes Secret
 ];
